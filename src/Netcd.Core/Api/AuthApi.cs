@@ -215,7 +215,10 @@ internal sealed class AuthApi
             return await _proposer.ProposeAsync(InternalRequestKind.AuthUserChangePassword, request, caller, origin);
         }
 
-        (EtcdError error, request.Password, request.HashedPassword) = await _passwords.EncodeAsync(request.Password);
+        // The time of the comparison would tell any other caller whether it has guessed the password.
+        AuthUser? user = PermitOf(caller).Admin == EtcdError.None ? View.Find(request.Name) : null;
+        (EtcdError error, request.Password, request.HashedPassword) =
+            await _passwords.EncodeAsync(request.Password, user?.PasswordHash ?? default);
         return error == EtcdError.None
             ? await _proposer.ProposeAsync(InternalRequestKind.AuthUserChangePassword, request, caller, origin)
             : ApplyResult.Failed(error);

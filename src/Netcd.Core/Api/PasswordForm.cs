@@ -17,7 +17,10 @@ internal sealed class PasswordForm(PasswordHashing hashing, ClusterMembership me
     private static readonly EtcdVersion FirstWithHashes = EtcdVersion.Cluster(3, 5);
 
     /// <summary>Returns the two fields of the entry. Only a cluster with etcd 3.4 gets the password itself.</summary>
-    public async ValueTask<(EtcdError Error, string Password, string Hash)> EncodeAsync(string password)
+    /// <param name="password">The new password.</param>
+    /// <param name="current">The user's hash, which is proposed again if the password is the same.</param>
+    public async ValueTask<(EtcdError Error, string Password, string Hash)> EncodeAsync(
+        string password, ReadOnlyMemory<byte> current = default)
     {
         // A cluster stays at the lowest version there is until all of its initial members have started.
         bool allReadHashes, needsPassword;
@@ -36,7 +39,7 @@ internal sealed class PasswordForm(PasswordHashing hashing, ClusterMembership me
             return (EtcdError.None, password, "");
         }
 
-        byte[]? hash = await hashing.HashAsync(password);
+        byte[]? hash = await hashing.HashAsync(password, current);
         if (hash is null or [])
         {
             return (hash is null ? EtcdError.TooManyRequests : EtcdError.PasswordTooLong, "", "");

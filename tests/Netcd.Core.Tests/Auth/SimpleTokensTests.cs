@@ -136,7 +136,7 @@ public sealed class SimpleTokensTests
         string alice = auth.Tokens.Assign("alice", auth.Tokens.NewSeed(), 1);
         string bob = auth.Tokens.Assign("bob", auth.Tokens.NewSeed(), 1);
         string root = auth.Tokens.Assign("root", auth.Tokens.NewSeed(), 1);
-        auth.Do(InternalRequestKind.AuthUserChangePassword, new AuthUserChangePasswordRequest { Name = "alice", HashedPassword = "aGFzaA==" });
+        auth.Do(InternalRequestKind.AuthUserChangePassword, new AuthUserChangePasswordRequest { Name = "alice", HashedPassword = "bmV3" });
         auth.Do(InternalRequestKind.AuthUserDelete, new AuthUserDeleteRequest { Name = "bob" });
         auth.Do(InternalRequestKind.AuthUserAdd, new AuthUserAddRequest { Name = "bob" });
         Assert.False(auth.Tokens.TryFind(alice, At(1), out _));

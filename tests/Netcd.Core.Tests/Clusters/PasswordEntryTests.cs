@@ -29,7 +29,15 @@ public sealed class PasswordEntryTests
             InternalRequestKind.AuthUserChangePassword,
             new AuthUserChangePasswordRequest { Name = "ann", Password = "hunter2" });
 
-        Assert.True(Bcrypt.Verify("hunter2"u8, first.Member!.Auth.View.Find("ann")!.PasswordHash.Span));
+        byte[] hash = first.Member!.Auth.View.Find("ann")!.PasswordHash.ToArray();
+        Assert.True(Bcrypt.Verify("hunter2"u8, hash));
+
+        // A new hash would end the user's tokens and watches.
+        Change(
+            InternalRequestKind.AuthUserChangePassword,
+            new AuthUserChangePasswordRequest { Name = "ann", Password = "hunter2" });
+        Assert.Equal(hash, first.Member.Auth.View.Find("ann")!.PasswordHash.ToArray());
+
         byte[] wal = first.Disk.ReadFile("/data/member/wal/0000000000000000-0000000000000000.wal");
         Assert.Equal(isInClearText, wal.AsSpan().IndexOf("hunter"u8) >= 0);
 

@@ -36,8 +36,13 @@ public sealed class AuthLifeTests
     public async Task Tokens_end_with_a_new_password_a_deletion_and_disabling()
     {
         await using AuthServer server = await AuthServer.StartAsync(NetcdServer.Path);
-        await server.DoAsync("root", "Auth/UserChangePassword", new AuthUserChangePasswordRequest { Name = "alice", Password = "alicepw" });
-        await ExpectInvalidAsync(server, "alice");
+        foreach (string password in (string[])["other", "alicepw"])
+        {
+            var change = new AuthUserChangePasswordRequest { Name = "alice", Password = password };
+            await server.DoAsync("root", "Auth/UserChangePassword", change);
+            await ExpectInvalidAsync(server, "alice");
+        }
+
         await server.LogInAsync("alice");
         await server.DoAsync("alice", "KV/Range", ReadOwn);
 

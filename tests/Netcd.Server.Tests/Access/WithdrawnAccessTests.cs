@@ -50,6 +50,23 @@ public sealed class WithdrawnAccessTests : IDisposable
     }
 
     [Theory]
+    [InlineData("simple")]
+    [InlineData("jwt")]
+    public async Task Setting_the_same_password_again_ends_nothing(string tokens)
+    {
+        await using RunningServer server = await StartAsync(tokens);
+        await using EtcdClient root = Connect(server.Endpoint(), "root");
+        string token = await LogInAsync(root, "root");
+        await using RpcClientStream<WatchRequest, WatchResponse> watch = await WatchAsync(server, token);
+
+        await root.Auth.ChangePasswordAsync("root", Password);
+
+        await root.PutAsync("k", "v");
+        Assert.Single((await watch.ReadAsync())!.Events);
+        await root.WithToken(token).Auth.AddRoleAsync("new");
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_watch_resumes_only_if_its_client_knows_the_new_password(bool usesProxy)

@@ -62,7 +62,7 @@ internal sealed partial class AuthStore
         return EtcdError.None;
     }
 
-    /// <summary>Changes a password; the user's simple tokens end.</summary>
+    /// <summary>Changes a password; the user's simple tokens end, unless it is the same one.</summary>
     public EtcdError ChangePassword(AuthUserChangePasswordRequest request, IBackendWriter backend)
     {
         if (!_rules.Users.TryGetValue(request.Name, out AuthUser? user))
@@ -71,7 +71,8 @@ internal sealed partial class AuthStore
         }
 
         ByteString hash = ByteString.Empty;
-        if (!user.HasNoPassword && !TrySelectPassword(request.Password, request.HashedPassword, out hash))
+        if (!user.HasNoPassword
+            && !TrySelectPassword(request.Password, request.HashedPassword, out hash, user.PasswordHash.Span))
         {
             return EtcdError.NoPasswordUser;
         }
@@ -81,7 +82,11 @@ internal sealed partial class AuthStore
         Put(changed, backend);
 
         // In this order, no caller sees the new password while an old token is still valid.
-        _tokens.DropUser(request.Name);
+        if (hash != user.Stored.Password)
+        {
+            _tokens.DropUser(request.Name);
+        }
+
         CountChange(backend);
         _log.Info("changed a password of a user", [("user-name", request.Name), ("user-roles", user.Stored.Roles.ToArray())]);
         return EtcdError.None;
@@ -142,12 +147,13 @@ internal sealed partial class AuthStore
     }
 
     /// <summary>Members from 3.5 on propose the hash; 3.4 proposes the password and every member makes a hash of its own.</summary>
-    private bool TrySelectPassword(string password, string hashed, out ByteString hash)
+    private bool TrySelectPassword(
+        string password, string hashed, out ByteString hash, ReadOnlySpan<byte> current = default)
     {
         hash = ByteString.Empty;
         if (password.Length > 0 && hashed.Length == 0)
         {
-            if (_hashing.TryHash(password, out byte[] own))
+            if (_hashing.TryHash(password, out byte[] own, current))
             {
                 hash = UnsafeByteOperations.UnsafeWrap(own);
                 return true;

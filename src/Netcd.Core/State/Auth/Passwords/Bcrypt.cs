@@ -56,6 +56,9 @@ internal static class Bcrypt
         return CryptographicOperations.FixedTimeEquals(actual, expected);
     }
 
+    /// <summary>Returns the cost of a hash, or 0 if it is malformed.</summary>
+    public static int CostOf(ReadOnlySpan<byte> hash) => TryParse(hash, out int cost, out _, out _) ? cost : 0;
+
     private static bool TryParse(ReadOnlySpan<byte> hash, out int cost, out byte[] salt, out ReadOnlySpan<byte> expected)
     {
         cost = 0;

@@ -42,14 +42,23 @@ internal sealed class PasswordHashing : IDisposable
     public required MemberTasks Tasks { get; init; }
 
     /// <summary>Hashes a password on this thread, which takes long.</summary>
+    /// <param name="password">The password.</param>
+    /// <param name="hash">The result.</param>
+    /// <param name="current">The user's hash. It is the result if it has this password and the configured cost.</param>
     /// <returns>False when the password is longer than <see cref="Bcrypt.MaxPasswordBytes"/>.</returns>
-    public bool TryHash(string password, out byte[] hash)
+    public bool TryHash(string password, out byte[] hash, ReadOnlySpan<byte> current = default)
     {
         hash = [];
         byte[] bytes = Encoding.UTF8.GetBytes(password);
         if (bytes.Length > Bcrypt.MaxPasswordBytes)
         {
             return false;
+        }
+
+        if (Bcrypt.CostOf(current) == _cost && Bcrypt.Verify(bytes, current))
+        {
+            hash = current.ToArray();
+            return true;
         }
 
         Span<byte> salt = stackalloc byte[Bcrypt.SaltSize];
@@ -60,7 +69,8 @@ internal sealed class PasswordHashing : IDisposable
 
     /// <summary>Hashes a password in the background.</summary>
     /// <returns>Null when too many wait; an empty hash when the password is too long.</returns>
-    public Task<byte[]?> HashAsync(string password) => RunAsync(() => TryHash(password, out byte[] hash) ? hash : [], null);
+    public Task<byte[]?> HashAsync(string password, ReadOnlyMemory<byte> current = default) =>
+        RunAsync(() => TryHash(password, out byte[] hash, current.Span) ? hash : [], null);
 
     /// <summary>Checks a password in the background, unless it was verified recently.</summary>
     /// <param name="password">What the client gave.</param>
