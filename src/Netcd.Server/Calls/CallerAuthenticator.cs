@@ -62,6 +62,18 @@ internal sealed class CallerAuthenticator(AuthApi auth, bool certificatesNameUse
     public bool IsIdentified(RpcCall call) =>
         auth.Identify(CredentialsOf(call), out AuthCaller caller) == EtcdError.None && caller.IsKnown;
 
+    /// <summary>
+    /// Returns credentials that name the user of a valid, current token, so that they outlast that token. The call must
+    /// hold its token, which ends it if the password changes. Each request is still checked against the user's roles.
+    /// </summary>
+    public Credentials LastingCredentialsOf(RpcCall call)
+    {
+        Credentials shown = CredentialsOf(call);
+        return auth.Identify(shown, out AuthCaller caller) == EtcdError.None && caller.IsKnown && !auth.IsStale(caller)
+            ? new(null, caller.Name)
+            : shown;
+    }
+
     /// <summary>The user of a call; while authentication is off, the name in its certificate. Null for nobody.</summary>
     public string? UserOf(RpcCall call)
     {

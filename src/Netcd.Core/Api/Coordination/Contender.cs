@@ -61,7 +61,8 @@ internal sealed class Contender(
                         return false;
                     }
                 }
-                catch (CoordinationException e) when (e.IsTransient || e.Error == EtcdError.Compacted)
+                catch (CoordinationException e) when (e.IsTransient || e.Error == EtcdError.Compacted
+                    || (e.Error == EtcdError.AuthOldRevision && client.IsAlwaysCurrent))
                 {
                     await Task.Delay(RetryPause, clock, cancellation);
                 }
@@ -205,7 +206,7 @@ internal sealed class Contender(
     {
         try
         {
-            await client.WithoutCall().DeleteIfAsync(KeyCompare.IsUnchangedSince(Key, _claim));
+            await client.ForCleanup().DeleteIfAsync(KeyCompare.IsUnchangedSince(Key, _claim));
             return true;
         }
         catch (Exception e) when (e is CoordinationException or ObjectDisposedException)

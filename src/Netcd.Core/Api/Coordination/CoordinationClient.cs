@@ -29,8 +29,11 @@ internal sealed class CoordinationClient(
     /// <summary>The owner of work that outlives the call.</summary>
     public MemberTasks Tasks => watches.Tasks;
 
-    /// <summary>Returns a client whose requests are not dropped or refused with the call.</summary>
-    public CoordinationClient WithoutCall() => new(kv, leases, watches, credentials, default);
+    /// <summary>Whether each request identifies the caller anew, so that a change of roles cannot outdate it.</summary>
+    public bool IsAlwaysCurrent => credentials.Token is null;
+
+    /// <summary>Returns a client that undoes the caller's write, even after the call or its access has ended.</summary>
+    public CoordinationClient ForCleanup() => new(kv, leases, watches, new(null, AuthCaller.Root), default);
 
     /// <summary>Runs a transaction.</summary>
     public async ValueTask<TxnResponse> TxnAsync(TxnRequest request)

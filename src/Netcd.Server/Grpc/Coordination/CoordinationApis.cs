@@ -26,7 +26,7 @@ internal sealed record CoordinationApis(
         using IDisposable? tokenHold = Callers.HoldToken(call);
         try
         {
-            return await serve(new(Kv, Leases, Watches, Callers.CredentialsOf(call), Scheduling.OriginOf(call)));
+            return await serve(new(Kv, Leases, Watches, Callers.LastingCredentialsOf(call), Scheduling.OriginOf(call)));
         }
         catch (CoordinationException e)
         {
