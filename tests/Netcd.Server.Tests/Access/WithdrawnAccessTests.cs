@@ -90,6 +90,24 @@ public sealed class WithdrawnAccessTests : IDisposable
         Assert.Contains("authentication failed", end?.Message);
     }
 
+    [Theory]
+    [InlineData(300, false)]
+    [InlineData(60, true)]
+    public void The_lifetime_of_simple_tokens_is_not_ignored_in_silence_for_JWT(int seconds, bool warns)
+    {
+        File.WriteAllText(_folder["key"], new string('k', 64));
+        var log = new RecordingLog();
+        var options = new AuthOptions
+        {
+            Token = $"jwt,sign-method=HS256,priv-key={_folder["key"]}",
+            TokenTtl = TimeSpan.FromSeconds(seconds),
+        };
+
+        Startup.Parts.AuthTokenSettings.Build(options, TimeProvider.System, log);
+
+        Assert.Equal(warns, log.Has("--auth-token-ttl has no effect"));
+    }
+
     [Fact]
     public async Task A_revoked_certificate_loses_its_open_connections_and_others_keep_theirs()
     {

@@ -31,6 +31,11 @@ internal static class AuthTokenSettings
             case "":
                 return new NoTokens();
             case "jwt":
+                if (options.TokenTtl != new AuthOptions().TokenTtl)
+                {
+                    log.Warn("--auth-token-ttl has no effect on JSON Web Tokens; use the option ttl of --auth-token");
+                }
+
                 return Jwt(options.Token, clock, log);
             default:
                 log.Warn("unknown token type", [("type", options.Token), ("error", "auth: invalid auth options")]);
