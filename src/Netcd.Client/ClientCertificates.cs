@@ -39,7 +39,7 @@ internal static class ClientCertificates
             return null;
         }
 
-        var source = new CertificateSource(file, options.KeyFile ?? file, log);
+        var source = new CertificateSource(file, options.KeyFile ?? file, log, rehearse: null, options.RefuseCertFile);
         return () => source.Current;
     }
 

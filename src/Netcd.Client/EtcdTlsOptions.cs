@@ -74,6 +74,9 @@ public sealed record EtcdTlsOptions
     /// </summary>
     internal bool AllowsHttp { get; init; }
 
+    /// <summary>Returns why a version of <see cref="CertFile"/> must not be used, or null.</summary>
+    internal Func<X509Certificate2, string?>? RefuseCertFile { get; init; }
+
     private object?[] CertificateSources => [CertFile, PfxFile, CertThumbprint, Certificate, CertificateProvider];
 
     /// <summary>Loads the certificates and returns equivalent settings for HTTP/1.1 requests to a member.</summary>

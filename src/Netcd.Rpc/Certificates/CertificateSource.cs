@@ -25,10 +25,16 @@ internal sealed class CertificateSource
     {
     }
 
-    /// <summary>Reads the files, and refuses every version of them for which a handshake returns a failure.</summary>
+    /// <summary>Reads the files, and refuses every version of them for which a function returns a reason.</summary>
     internal CertificateSource(
-        string certFile, string keyFile, ILog log, Func<SslStreamCertificateContext, string?>? rehearse) =>
-        _files = new([certFile, keyFile], files => Load(files[0], files[1], rehearse, log), log);
+        string certFile, string keyFile, ILog log, Func<SslStreamCertificateContext, string?>? rehearse,
+        Func<X509Certificate2, string?>? refuse = null) =>
+        _files = new(
+            [certFile, keyFile],
+            files => refuse?.Invoke(files[0].Certificates()[0]) is { } reason
+                ? throw new InvalidDataException($"{reason}: {certFile}")
+                : Load(files[0], files[1], rehearse, log),
+            log);
 
     /// <summary>What new connections use.</summary>
     public SslStreamCertificateContext Current => _files.Current.Context;

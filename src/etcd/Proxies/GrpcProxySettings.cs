@@ -6,7 +6,6 @@ using Netcd.Primitives.GoText;
 using Netcd.Rpc.Certificates;
 using Netcd.Server.Hosting;
 using Netcd.Server.Options.Validation;
-using Netcd.Server.Tls;
 
 namespace Netcd.Etcd.Proxies;
 
@@ -94,18 +93,11 @@ internal sealed class GrpcProxySettings(FlagValues flags)
 
     private static TimeSpan OrNever(TimeSpan time) => time > TimeSpan.Zero ? time : Timeout.InfiniteTimeSpan;
 
-    /// <summary>A name in it would make all clients that user, whatever their own login is.</summary>
-    private string WhyCertificateIsRefused()
-    {
-        string file = flags.Text("cert");
-        if (file.Length == 0)
-        {
-            return "";
-        }
-
-        string name = CommonName.Of(PemFile.Read(file).Certificates()[0]);
-        return name.Length > 0 ? $"cert has non empty Common Name ({name}): {file}" : "";
-    }
+    private string WhyCertificateIsRefused() =>
+        flags.Text("cert") is [_, ..] file
+        && GrpcProxy.WhyCertificateIsRefused(PemFile.Read(file).Certificates()[0]) is { } reason
+            ? $"{reason}: {file}"
+            : "";
 
     private EtcdUrl? MetricsUrl()
     {

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography.X509Certificates;
 using Netcd.Client;
 using Netcd.Rpc;
 using Netcd.Rpc.Calls;
@@ -40,12 +41,17 @@ internal sealed class GrpcProxy : IAsyncDisposable
         _options = options;
         _clock = clock;
         _log = log;
-        _cluster = new EtcdClient(options.Cluster with { PacesWatches = true });
+        EtcdClientOptions cluster = options.Cluster with
+        {
+            Tls = options.Cluster.Tls is { } tls ? tls with { RefuseCertFile = WhyCertificateIsRefused } : null,
+            OnBackgroundError = (message, _) => log.Warn(message),
+        };
+        _cluster = new EtcdClient(cluster with { PacesWatches = true });
         _tls = TlsEndpoint.OfProxy(new EtcdOptions { DataDir = options.DataDir, Tls = options.Tls, Urls = new UrlOptions { ListenClient = [ListenUrl()] } }, log);
         _self = options.AdvertiseUrl.Length > 0 ? new EtcdClient(SelfOptions()) : null;
         _leader = new LeaderMonitor(_cluster, clock);
         _roster = options.ResolverPrefix.Length > 0 ? new ProxyRoster(_cluster, options.ResolverPrefix, clock, log) : null;
-        _clusterMetrics = new ClusterMetricsEndpoint(options.Cluster);
+        _clusterMetrics = new ClusterMetricsEndpoint(cluster);
         _server = new RpcServer(ServerOptions(registry));
     }
 
@@ -94,6 +100,10 @@ internal sealed class GrpcProxy : IAsyncDisposable
         await _cluster.DisposeAsync();
         _stop.Dispose();
     }
+
+    /// <summary>A name in the proxy's certificate would make every anonymous caller that user.</summary>
+    public static string? WhyCertificateIsRefused(X509Certificate2 certificate) =>
+        CommonName.Of(certificate) is [_, ..] name ? $"cert has non empty Common Name ({name})" : null;
 
     private EtcdUrl ListenUrl()
     {

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Google.Protobuf;
 using Netcd.Client;
+using Netcd.Client.Connection;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
@@ -33,6 +34,7 @@ internal sealed class ProxyWatchStream(RpcCall call, SharedWatches watches, Call
     private readonly Channel<bool> _progressRequests = Channel.CreateBounded<bool>(1);
     private long _nextId;
     private long _newestEvent;
+    private bool _wasTokenAccepted;
 
     /// <summary>Keeps a watcher's responses and its revision in step. Take it after the lock of a group.</summary>
     public Lock Gate { get; } = new();
@@ -85,6 +87,21 @@ internal sealed class ProxyWatchStream(RpcCall call, SharedWatches watches, Call
     public void Disconnect(string reason) =>
         _responses.Writer.TryComplete(new RpcException(RpcStatusCode.Unavailable, $"grpc-proxy: {reason}"));
 
+    /// <summary>
+    /// Ends the stream if a refusal means that its token, which was accepted before, is no longer valid. Only the
+    /// client can log in again, and it does so for a new stream. Returns whether the stream has ended.
+    /// </summary>
+    public bool EndIfTokenIsLost(string refusal)
+    {
+        bool isLost = _wasTokenAccepted && IsAboutToken(refusal);
+        if (isLost)
+        {
+            Disconnect("the cluster no longer accepts the token of this stream");
+        }
+
+        return isLost;
+    }
+
     /// <summary>The watcher has been ended by the cluster.</summary>
     public void Forget(long id) => _watchers.TryRemove(id, out _);
 
@@ -116,6 +133,8 @@ internal sealed class ProxyWatchStream(RpcCall call, SharedWatches watches, Call
 
         if (refusal is not null)
         {
+            // The queue of a stream that has ended takes no response.
+            EndIfTokenIsLost(refusal);
             Send(new WatchResponse { Header = new ResponseHeader(), WatchId = NoWatch, Created = true, Canceled = true, CancelReason = refusal });
             return;
         }
@@ -131,6 +150,9 @@ internal sealed class ProxyWatchStream(RpcCall call, SharedWatches watches, Call
         watches.Add(watcher);
     }
 
+    private static bool IsAboutToken(string refusal) =>
+        AuthTokenSource.FromReason(refusal, static () => false) is not null;
+
     private static bool IsReversed(WatchCreateRequest request) =>
         !request.RangeEnd.IsEmpty && request.RangeEnd != ZeroByte && request.RangeEnd.Span.SequenceCompareTo(request.Key.Span) <= 0;
 
@@ -141,11 +163,13 @@ internal sealed class ProxyWatchStream(RpcCall call, SharedWatches watches, Call
         {
             var probe = new RangeRequest { Key = request.Key, RangeEnd = request.RangeEnd, Serializable = true, CountOnly = true, Limit = 1 };
             await cluster.Kv.GetAsync(probe, call.Cancellation);
+            _wasTokenAccepted = true;
             return null;
         }
         catch (RpcException e)
         {
-            return e.Message;
+            // Clients recognize a bad token by the text that a member sends.
+            return IsAboutToken(e.Message) ? e.Status.ToString() : e.Message;
         }
     }
 

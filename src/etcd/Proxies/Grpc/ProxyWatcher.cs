@@ -1,5 +1,4 @@
 using Google.Protobuf.Collections;
-using Netcd.Client.Connection;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
 
@@ -82,12 +81,7 @@ internal sealed class ProxyWatcher(ProxyWatchStream stream, long id, WatchCreate
     {
         using Lock.Scope scope = stream.Gate.EnterScope();
         stream.Forget(id);
-        if (_isCreated && AuthTokenSource.FromReason(last.CancelReason, static () => false) is not null)
-        {
-            // Only the client can log in again, and it resumes its watches on a new stream.
-            stream.Disconnect("the cluster no longer accepts the token of this stream");
-        }
-        else
+        if (!stream.EndIfTokenIsLost(last.CancelReason))
         {
             Take(last);
         }
