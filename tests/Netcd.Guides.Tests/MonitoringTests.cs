@@ -11,7 +11,6 @@ public sealed partial class MonitoringTests
     private static readonly string[] OfPeers =
     [
         "etcd_network_peer_round_trip_time_seconds", "netcd_divergent_member", "netcd_set_aside_bytes",
-        "netcd_client_locked_out",
     ];
 
     private static string Folder => Path.Join(RepositoryPaths.Root, "docs/guides/monitoring");

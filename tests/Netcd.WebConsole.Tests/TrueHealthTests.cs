@@ -14,13 +14,14 @@ public sealed class TrueHealthTests
     [InlineData("netcd_backup_failing 1\nnetcd_backup_failure{cause=\"proof\"} 1", "degraded", "proof has failed")]
     [InlineData("netcd_config_file_invalid 1", "degraded", "could not restart")]
     [InlineData("netcd_disk_free_inodes 0", "degraded", "out of inodes")]
-    [InlineData("netcd_client_locked_out{address=\"::1\",error=\"x\",subject=\"CN=a\"} 1", "degraded", "CN=a at ::1")]
+    [InlineData("netcd_client_locked_out 1", "degraded", "certificate is rejected")]
+    [InlineData("netcd_logins_failing 1", "degraded", "as root to see")]
     [InlineData("netcd_backup_needs_other_key{timeline=\"1-ab\"} 1", "healthy", "the other key: 1-ab")]
     [InlineData("netcd_backup_loss{cause=\"x\",first=\"2\",last=\"9\",timeline=\"1-ab\"} 1", "healthy", "2 to 9")]
     [InlineData("netcd_snapshot_omits_v2_keys 1", "healthy", "leave out the v2 keys")]
     [InlineData("netcd_backup_proof_missing_bytes 5", "healthy", "no room to prove")]
     [InlineData("netcd_backup_proof_interval_seconds 60\nnetcd_backup_proof_timestamp_seconds 1", "healthy", "proven")]
-    [InlineData("netcd_ca_last_use_timestamp_seconds{ca=\"A\",port=\"peer\",subject=\"b\"} 1", "healthy", "used by b")]
+    [InlineData("netcd_ca_last_use_timestamp_seconds{ca=\"A\",port=\"peer\"} 1", "healthy", "A was last used")]
     public void The_finding_names_the_cause(string metrics, string state, string words)
     {
         OverviewAnswer overview = OverviewWith(metrics);

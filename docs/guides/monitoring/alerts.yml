@@ -106,8 +106,8 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "etcd rejects the certificate of the client {{ $labels.subject }} at {{ $labels.address }}"
-          description: "{{ $labels.error }}. Give that client a current certificate."
+          summary: "etcd member {{ $labels.instance }} keeps rejecting the certificate of a client"
+          description: "`etcdctl doctor` names the client if you run it as root. Give it a current certificate."
 
       - alert: EtcdBackupFailing
         expr: netcd_backup_failing{job="etcd"} == 1 or netcd_backup_lag_seconds{job="etcd"} > 300

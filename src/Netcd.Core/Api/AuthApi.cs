@@ -71,6 +71,9 @@ internal sealed class AuthApi
         remove => _store.Changed -= value;
     }
 
+    /// <summary>Raised with the user and the reason when a password of either API is refused.</summary>
+    public event Action<string, string, RequestOrigin>? LoginFailed;
+
     /// <summary>The current users and permissions, as an immutable view.</summary>
     public AuthView View => _store.View;
 
@@ -319,6 +322,10 @@ internal sealed class AuthApi
     /// <inheritdoc cref="PasswordHashing.VerifyAgain"/>
     internal bool VerifyAgain(string password, string hash) => _hashing.VerifyAgain(password, hash);
 
+    /// <summary>Raises <see cref="LoginFailed"/>.</summary>
+    internal void OnLoginFailed(string user, string reason, RequestOrigin origin) =>
+        LoginFailed?.Invoke(user, reason, origin);
+
     private async Task<EtcdError> CheckPasswordAsync(AuthView view, AuthenticateRequest request, RequestOrigin origin)
     {
         AuthUser? user = view.Find(request.Name);
@@ -327,6 +334,8 @@ internal sealed class AuthApi
         if (error is EtcdError.AuthFailed or EtcdError.NoPasswordUser)
         {
             _log.Warn("invalid authentication was requested", [("user", request.Name), ("error", error.Message())]);
+            string reason = user is null ? "no such user" : user.HasNoPassword ? "no password set" : "wrong password";
+            OnLoginFailed(request.Name, reason, origin);
         }
 
         return error;

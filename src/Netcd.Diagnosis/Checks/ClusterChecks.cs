@@ -54,7 +54,7 @@ internal sealed class ClusterChecks(EtcdClient client)
             space = new([NotChecked("The largest prefixes", e.Message)]);
         }
 
-        return space with { Risks = [.. space.Risks, .. clients, .. await kubernetes] };
+        return space with { Risks = [.. space.Risks, .. clients, .. await kubernetes], Clients = report };
     }
 
     private async Task<(ClusterReport?, IEnumerable<RiskAnswer>)> CheckClientsAsync(

@@ -1,4 +1,5 @@
 using Netcd.Diagnosis.Answers;
+using Netcd.Protocol.Sharing;
 
 namespace Netcd.Diagnosis.Risks;
 
@@ -8,6 +9,9 @@ namespace Netcd.Diagnosis.Risks;
 internal sealed record Findings(IReadOnlyList<RiskAnswer> Risks, SpaceUse? Space = null)
 {
     public static Findings None { get; } = new([]);
+
+    /// <summary>What the members say about their clients, or null if the user is not root.</summary>
+    public ClusterReport? Clients { get; init; }
 }
 
 /// <summary>What the pages of the database that are in use hold.</summary>

@@ -31,7 +31,7 @@ internal static class RiskList
             .Concat(Connections(sample))
             .Concat(ClockRisks.Of(sample))
             .Concat(DescriptorRisks.Of(sample))
-            .Concat(ClientCertificateRisks.Of(sample))
+            .Concat(ClientCertificateRisks.Of(sample, more.Clients))
             .Concat(BackupRisks.Of(sample))
             .Concat(SettingRisks.Of(sample))
             .Concat(TokenRisks.Of(sample))

@@ -29,7 +29,9 @@ internal static class MachineMetrics
         registry.GaugesFrom("netcd_disk_free_inodes",
             "The number of files that the disk with the data directory can still take, if it has such a limit.",
             [], () => inodes.Read() is { } free ? [new([], free)] : []);
-        RegisterClients(registry, client, peer);
+        registry.CounterFrom("netcd_client_certificates_rejected_total",
+            "The TLS handshakes in which a client port has rejected a certificate.",
+            () => client?.Rejected.Count ?? 0);
         registry.GaugesFrom("netcd_certificate_expiry_timestamp_seconds",
             "Expiry time of each port's certificate, in seconds since the Unix epoch.", ["port"], () =>
         [
@@ -44,30 +46,4 @@ internal static class MachineMetrics
                 static file => new KeyValuePair<string[], double>([file.Flag], file.Time.ToUnixTimeSeconds())),
         ]);
     }
-
-    private static void RegisterClients(MetricRegistry registry, TlsEndpoint? client, TlsEndpoint? peer)
-    {
-        registry.CounterFrom("netcd_client_certificates_rejected_total",
-            "The TLS handshakes in which a client port has rejected a certificate.",
-            () => client?.Rejected.Count ?? 0);
-        registry.GaugesFrom("netcd_client_locked_out",
-            "1 for each client whose certificate keeps being rejected, with the last reason.",
-            ["subject", "address", "error"],
-            () =>
-            [
-                .. (client?.Rejected.List() ?? []).Select(static it => Series(1, it.Subject, it.Address, it.Reason))
-                    .DistinctBy(static series => string.Join('\n', series.Key)),
-            ]);
-        registry.GaugesFrom("netcd_ca_last_use_timestamp_seconds",
-            "When each client last used a certificate of each CA, if the port trusts several CAs.",
-            ["port", "ca", "subject"],
-            () => [.. UsersOf("client", client).Concat(UsersOf("peer", peer))]);
-    }
-
-    private static IEnumerable<KeyValuePair<string[], double>> UsersOf(string port, TlsEndpoint? tls) =>
-        (tls?.UsersOfCas ?? []).Select(it => Series(it.LastUse.ToUnixTimeSeconds(), port, it.Ca, it.Subject))
-            .DistinctBy(static series => string.Join('\n', series.Key));
-
-    private static KeyValuePair<string[], double> Series(double value, params string[] labels) =>
-        new([.. labels.Select(PeerErrorMetrics.LabelOf)], value);
 }

@@ -33,6 +33,8 @@ internal sealed class LocalReports(EtcdMember member, MetricRegistry metrics, Au
 
     public required RevisionTimes Times { get; init; }
 
+    public required ClientCredentials Credentials { get; init; }
+
     public ulong ClusterId => member.ClusterId;
 
     /// <summary>Returns this member's report.</summary>
@@ -88,7 +90,7 @@ internal sealed class LocalReports(EtcdMember member, MetricRegistry metrics, Au
         return status;
     }
 
-    private MemberReport Load() => new()
+    private MemberReport Load() => new(Credentials.Report())
     {
         Clients = { Meter.Recent() },
         Writers = { Meter.Writers() },

@@ -32,7 +32,8 @@ internal sealed class SharingService
 
     public SharingService(
         EtcdMember member, EtcdOptions options, CallerAuthenticator callers, CallScheduling scheduling,
-        PeerHttpClient? peers, AuditLog? audit, EventJournal events, MetricRegistry metrics, ILog log)
+        ClientCredentials credentials, PeerHttpClient? peers, AuditLog? audit, EventJournal events,
+        MetricRegistry metrics, ILog log)
     {
         (_member, _callers, _scheduling) = (member, callers, scheduling);
         TimeProvider clock = TimeProvider.System;
@@ -43,6 +44,7 @@ internal sealed class SharingService
             Meter = new LoadMeter(member.Scheduler.Totals, member.Watches, member.Tasks, clock),
             QuotaFile = new QuotaFile(options.Limits.QuotaFile, SetRules, member.Tasks, clock, metrics, log),
             Quotas = quotas,
+            Credentials = credentials,
             Events = new EventRecorder(member, events, metrics, clock),
             Times = new RevisionTimes(() => member.Header.Revision, member.Tasks, clock),
         };

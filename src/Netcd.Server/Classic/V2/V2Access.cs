@@ -41,6 +41,11 @@ internal sealed class V2Access(V2Store store, bool usesCertificates, ILog log, A
             return false;
         }
 
+        if (error == EtcdError.AuthFailed)
+        {
+            logins.OnLoginFailed(name, "wrong password for the v2 API", HttpCalls.OriginOf(exchange));
+        }
+
         exchange.CheckedPassword = (hash, error == EtcdError.None);
         return true;
     }

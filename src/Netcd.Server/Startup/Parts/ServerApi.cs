@@ -58,7 +58,10 @@ internal sealed class ServerApi : IAsyncDisposable
         CallAudit? callAudit = audit is null ? null : new CallAudit(audit, callers);
         MemberServices.Register(
             listeners.Services, member, callers, scheduling, inflight, new HealthService(), options, metrics, log, callAudit);
-        _sharing = new SharingService(member, options, callers, scheduling, network.Http, audit, events, metrics, log);
+        var credentials = new ClientCredentials(
+            member.Auth, listeners.ClientTls, listeners.PeerTls, member.Environment.World.ExpiryClock, metrics);
+        _sharing = new SharingService(
+            member, options, callers, scheduling, credentials, network.Http, audit, events, metrics, log);
         _sharing.Register(listeners.Services);
         _gateway = new RpcChannel(listeners.InProcess.EndPoint, new RpcChannelOptions
         {

@@ -35,6 +35,7 @@ internal sealed class ServerListeners : IAsyncDisposable
     /// <exception cref="InvalidDataException">A URL needs TLS that is not set up.</exception>
     public ServerListeners(EtcdOptions options, TlsEndpoint? clientTls, TlsEndpoint? peerTls, MetricRegistry metrics, ILog log)
     {
+        (ClientTls, PeerTls) = (clientTls, peerTls);
         _log = log;
         _budget?.Report(log);
         Status = new StatusEndpoints(options.Member.Release, metrics, log);
@@ -67,6 +68,12 @@ internal sealed class ServerListeners : IAsyncDisposable
             "netcd_connections_refused_total", "The number of connections that were closed because of their limit.",
             () => Clients.Limiter.Refused + Peers.Limiter.Refused);
     }
+
+    /// <summary>TLS of the client ports, or null.</summary>
+    public TlsEndpoint? ClientTls { get; }
+
+    /// <summary>TLS of the peer ports, or null.</summary>
+    public TlsEndpoint? PeerTls { get; }
 
     /// <summary>The gRPC methods. Register them before the ports accept calls.</summary>
     public RpcServiceTable Services { get; } = new();
