@@ -1,5 +1,6 @@
 using Netcd.Diagnosis.Answers;
 using Netcd.Diagnosis.Risks;
+using Netcd.Diagnosis.Sampling;
 using Netcd.Diagnosis.Sources;
 using static Netcd.WebConsole.Tests.VerdictTests;
 
@@ -28,6 +29,41 @@ public sealed class TrueHealthTests
 
         Assert.Equal(state, overview.State);
         Assert.Contains(words, string.Concat(overview.Risks.Select(static risk => risk.Title + risk.Reason)));
+    }
+
+    [Theory]
+    [InlineData("max-request-bytes", 2, "degraded")]
+    [InlineData("max-txn-ops", 2, "degraded")]
+    [InlineData("max-user-rate", 2, "healthy")]
+    [InlineData("max-txn-ops", 1, "healthy")]
+    public void Different_request_limits_are_named(string flag, int other, string state)
+    {
+        OverviewAnswer overview = Overview.Of(Sample([With(0, 1), With(1, other), Member(2, true)]), 0);
+
+        Assert.Equal(state, overview.State);
+        Assert.Equal(other != 1, overview.Risks.Any(risk => risk.Reason.Contains($"--{flag} is 1 on a, and 2 on b")));
+
+        MemberSample With(int number, int limit)
+        {
+            byte[] page = System.Text.Encoding.UTF8.GetBytes($"\nnetcd_request_limit{{flag=\"{flag}\"}} {limit}\n");
+            return Member(number, true) with { Figures = MemberFigures.Of(new(page), DateTimeOffset.UnixEpoch) };
+        }
+    }
+
+    [Theory]
+    [InlineData("3.6.14", "", "restart a with --emulated-version=3.7")]
+    [InlineData("3.6.14", "3.6.0", "then restart a with --emulated-version=3.7")]
+    [InlineData("3.7.0", "", null)]
+    public void A_member_that_keeps_the_cluster_at_a_lower_version_is_named(string version, string target, string? step)
+    {
+        MemberSample lower = Member(0, true);
+        lower.Status!.Version = version;
+        lower.Status.DowngradeInfo = new() { Enabled = target.Length > 0, TargetVersion = target };
+
+        OverviewAnswer overview = Overview.Of(Sample([lower, Member(1, true), Member(2, true)]), 0);
+
+        Assert.Equal(step is null, overview.Next is null);
+        Assert.Contains(step ?? "", overview.Next?.Text ?? "");
     }
 
     [Theory]

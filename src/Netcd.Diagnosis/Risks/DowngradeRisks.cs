@@ -3,7 +3,7 @@ using Netcd.Diagnosis.Sampling;
 
 namespace Netcd.Diagnosis.Risks;
 
-/// <summary>Finds a downgrade that was enabled and has been neither finished nor canceled.</summary>
+/// <summary>Finds a change of the etcd version that has stopped halfway.</summary>
 internal static class DowngradeRisks
 {
     private static readonly Version Oldest = new(3, 5);
@@ -18,6 +18,15 @@ internal static class DowngradeRisks
         if (newest?.DowngradeInfo is not { Enabled: true } downgrade
             || !Version.TryParse(downgrade.TargetVersion, out Version? version))
         {
+            if (Laggards(sample) is var (names, lowest, highest))
+            {
+                yield return new(
+                    Severity.Warning,
+                    $"Different versions keep the cluster at {lowest}",
+                    $"Other members run {highest}. To finish an upgrade or the cancellation of a downgrade, "
+                    + $"{Restart(names, highest)}. Upstream etcd needs that version's program instead.");
+            }
+
             yield break;
         }
 
@@ -36,8 +45,29 @@ internal static class DowngradeRisks
                 version < Oldest
                     ? $"netcd cannot emulate {target}, and members of etcd 3.5 cannot restart until you cancel it."
                     : $"To finish it, restart {Amounts.List(waiting)} with version {target}. netcd chooses that "
-                      + "version unless --emulated-version is set. The following command cancels it instead.",
+                      + "version unless --emulated-version is set. The following command cancels it instead."
+                      + (Laggards(sample) is var (names, _, top) ? $" You must then {Restart(names, top)}." : ""),
                 "etcdctl downgrade cancel");
         }
+    }
+
+    private static string Restart(string names, Version version) =>
+        $"restart {names} with --emulated-version={version}";
+
+    /// <summary>Returns the members that run a lower minor version than another one, or null.</summary>
+    private static (string Names, Version Lowest, Version Highest)? Laggards(ClusterSample sample)
+    {
+        (string Name, Version Line)[] members =
+        [
+            .. from member in sample.Members
+               let parts = member.Status?.Version.Split('.')
+               let line = parts is [var a, var b, ..] && Version.TryParse($"{a}.{b}", out Version? read) ? read : null
+               where line is not null
+               select (member.Name, line),
+        ];
+        Version? highest = members.Max(static member => member.Line);
+        return members.Where(member => member.Line < highest).ToArray() is [_, ..] lower
+            ? (Amounts.List([.. lower.Select(static m => m.Name)]), lower.Min(static m => m.Line)!, highest!)
+            : null;
     }
 }

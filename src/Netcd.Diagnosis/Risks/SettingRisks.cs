@@ -8,7 +8,22 @@ namespace Netcd.Diagnosis.Risks;
 internal static class SettingRisks
 {
     public static IEnumerable<RiskAnswer> Of(ClusterSample sample) => sample.Members.SelectMany(member =>
-        Of(sample, member, member.Figures?.Settings ?? new()).Select(risk => risk with { Member = member.Name }));
+        Of(sample, member, member.Figures?.Settings ?? new()).Select(risk => risk with { Member = member.Name }))
+        .Concat(DifferentLimits(sample));
+
+    // A client can wait out a rate limit, but a request that is too large for one member fails whenever it gets there.
+    private static IEnumerable<RiskAnswer> DifferentLimits(ClusterSample sample) =>
+        from member in sample.Members
+        from limit in member.Figures?.Settings.Limits ?? []
+        group (member.Name, limit.Value) by limit.Flag into flag
+        let values = flag.GroupBy(static it => it.Value, static it => it.Name)
+            .Select(static same => $"{same.Key:0} on {Amounts.List([.. same])}").ToArray()
+        where values.Length > 1
+        select new RiskAnswer(
+            flag.Key.EndsWith("-rate", StringComparison.Ordinal) ? Severity.Warning : Severity.Critical,
+            "The members have different request limits",
+            $"--{flag.Key} is {string.Join(", and ", values)}, so the member that receives a request decides whether "
+            + "it fails. Give every member the same value, and restart those that change.");
 
     private static IEnumerable<RiskAnswer> Of(ClusterSample sample, MemberSample member, SettingsReport settings)
     {

@@ -10,6 +10,7 @@ internal sealed record SettingsReport
     private const string AloneName = "netcd_restored_alone";
     private const string V2Name = "netcd_backup_omits_v2_keys";
     private const string HiddenV2Name = "netcd_snapshot_omits_v2_keys";
+    private const string LimitName = "netcd_request_limit";
     private const string TakeoverName = "netcd_takeover_configured";
     private const string OwnName = "netcd_member_settings";
     private const string TimeoutName = "netcd_election_timeout_seconds";
@@ -19,7 +20,7 @@ internal sealed record SettingsReport
     public static string[] Names =>
     [
         FileName, InvalidName, IgnoredName, PeerUrlName, AloneName, V2Name, TakeoverName, OwnName, TimeoutName,
-        TokenName, HiddenV2Name,
+        TokenName, HiddenV2Name, LimitName,
     ];
 
     public bool UsesFile { get; init; }
@@ -45,6 +46,9 @@ internal sealed record SettingsReport
     /// <summary>The method and public key of its tokens, or null if authentication is off or not reported.</summary>
     public string? Tokens { get; init; }
 
+    /// <summary>The flags that limit requests, with their values.</summary>
+    public IReadOnlyList<(string Flag, double Value)> Limits { get; init; } = [];
+
     public bool IsRestoredAlone { get; init; }
 
     public bool OmitsV2Keys { get; init; }
@@ -66,6 +70,7 @@ internal sealed record SettingsReport
         Tokens = page.LabelsOf(TokenName, "method").FirstOrDefault() is { } method
             ? method + (page.LabelsOf(TokenName, "public_key").FirstOrDefault() is [_, ..] key ? $" key {key}" : "")
             : null,
+        Limits = [.. page.Values(LimitName).Select(static s => (MetricsPage.LabelOf(s.Labels, "flag"), s.Value))],
         IsRestoredAlone = page.Sum(AloneName) > 0,
         OmitsV2Keys = page.Sum(V2Name) > 0,
         HidesV2Keys = page.Sum(HiddenV2Name) > 0,

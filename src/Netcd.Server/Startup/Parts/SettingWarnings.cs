@@ -40,6 +40,17 @@ internal sealed class SettingWarnings(EtcdOptions options, ClusterApi cluster, P
             ]);
         metrics.Gauges("netcd_member_settings", "1, with the member's --name and --listen-peer-urls.", "name", "listen")
             .With(options.Name, string.Join(',', options.Urls.ListenPeer.Select(static url => url.Text))).Set(1);
+        metrics.GaugesFrom(
+            "netcd_request_limit",
+            "The value of each flag that limits requests and should be the same on all members.",
+            ["flag"],
+            () =>
+            [
+                new(["max-request-bytes"], options.Limits.MaxRequestBytes),
+                new(["max-txn-ops"], options.Limits.MaxTxnOps),
+                new(["max-user-rate"], options.Limits.MaxUserRate),
+                new(["max-connection-rate"], options.Limits.MaxConnectionRate),
+            ]);
         metrics.Gauge("netcd_election_timeout_seconds", "The member's --election-timeout, in seconds.")
             .Set(options.Raft.ElectionTimeout.TotalSeconds);
         metrics.GaugeFrom(
