@@ -23,6 +23,9 @@ if [ -z "$ETCD_ROOT_PASSWORD$ETCD_ROOT_PASSWORD_FILE" ]; then
   esac
 fi
 
+# Outside the image, the server would apply the password only to a new cluster.
+export NETCD_IMAGE=yes
+
 # The server refuses a flag whose variable is also set, unless NETCD_IMAGE_DEFAULTS lists that variable.
 default() {
   export "$1=$2" NETCD_IMAGE_DEFAULTS="$NETCD_IMAGE_DEFAULTS $1"

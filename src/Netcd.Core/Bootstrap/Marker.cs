@@ -23,4 +23,7 @@ internal enum Marker
     RevisionTimes,
     Takeover,
     TakeoverIndex,
+
+    /// <summary>The member has bootstrapped with a root password setting, and authentication is not on yet.</summary>
+    RootPending,
 }

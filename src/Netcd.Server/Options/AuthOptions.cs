@@ -30,6 +30,12 @@ public sealed record AuthOptions
     /// </summary>
     public Func<string>? RootPassword { get; init; }
 
+    /// <summary>
+    /// Whether <see cref="RootPassword"/> comes from a variable that etcd ignores, and that may be left over. It then
+    /// applies only to a bootstrap, and an empty password stands for a secret that is missing.
+    /// </summary>
+    internal bool IsRootPasswordForBootstrap { get; init; }
+
     /// <summary>The bcrypt cost that the server uses.</summary>
     public int UsableBcryptCost => BcryptCost is >= Bcrypt.MinCost and <= Bcrypt.MaxCost ? (int)BcryptCost : DefaultBcryptCost;
 }

@@ -36,7 +36,7 @@ internal sealed class ServerCheck(EtcdOptions options, IDisk disk, TimeProvider 
         report.Try(new ListenCheck(options.Urls, report).Run);
         new CertificateCheck(options, clock.GetUtcNow(), report).Run();
         report.Try(() => AuthTokenSettings.Build(options.Auth, clock, report));
-        if (options.Auth.RootPassword is not null)
+        if (options.Auth is { RootPassword: not null, IsRootPasswordForBootstrap: false })
         {
             report.Add(
                 FindingKind.Enables,
@@ -104,10 +104,30 @@ internal sealed class ServerCheck(EtcdOptions options, IDisk disk, TimeProvider 
             "--initial-cluster-state is existing, but --initial-cluster lists no other member to join. Use the "
             + "settings that `etcdctl member add` prints, or the state new for a new cluster");
         Report(preview);
+        if (options.Auth.IsRootPasswordForBootstrap && plan.Kind != StartKind.Refuse)
+        {
+            CheckRootPassword(preview);
+        }
+
         if (plan is { Kind: StartKind.Bootstrap, AsksPeers: true, Cluster: { } cluster })
         {
             report.Try(() => CheckBackups(preview, cluster, hasFinalIds), "--backup-to: ");
         }
+    }
+
+    private void CheckRootPassword(StartPreview preview)
+    {
+        bool isNew = preview.Plan.Kind is StartKind.Bootstrap or StartKind.DiscardUnused
+            || (preview.Facts.Markers.Has(Marker.RootPending) && !preview.Facts.Database.HoldsKeys);
+        bool? isEnabled = preview.FindAuthentication() ?? (isNew ? false : null);
+        string? refusal = RootAccount.RefusalOfOpenCluster(options.Auth, isNew);
+        AddIf(isEnabled == false && refusal is not null, FindingKind.Error, refusal);
+        AddIf(
+            isEnabled is null && refusal is not null, FindingKind.Unchecked,
+            "whether the cluster has authentication. If not, the root password variable stops this member");
+        AddIf(
+            isEnabled == false && isNew && refusal is null, FindingKind.Enables,
+            "authentication, because a root password variable is set; clients then need a user");
     }
 
     private void CheckBackups(StartPreview preview, FormedCluster cluster, bool hasFinalIds)

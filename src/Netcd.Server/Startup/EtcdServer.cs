@@ -178,11 +178,12 @@ public sealed class EtcdServer : IAsyncDisposable
     /// </exception>
     public async Task StartAsync(CancellationToken cancellation)
     {
+        RootAccount.Prepare(Member, _options.Auth);
         var start = new MemberStart(Member) { OpenPeerPortAsync = OpenPeerPortAsync, OnRunning = OnRunning };
         ThrowIfFaulted(await start.RunAsync(cancellation));
-        if (_options.Auth.RootPassword is { } password)
+        if (_options.Auth.RootPassword is not null)
         {
-            ThrowIfFaulted(await start.WaitAsync(EnableRootAsync(password(), cancellation), cancellation));
+            ThrowIfFaulted(await start.WaitAsync(EnableRootAsync(cancellation), cancellation));
             _listeners.Peers.Open();
         }
 
@@ -313,10 +314,10 @@ public sealed class EtcdServer : IAsyncDisposable
         StartupLog.NowServing(_options, MemberIds.ToText(Member.MemberId), _log);
     }
 
-    private async Task EnableRootAsync(string password, CancellationToken cancellation)
+    private async Task EnableRootAsync(CancellationToken cancellation)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation, Member.Stopping);
-        await RootAccount.EnableAsync(Member.Auth, Member.Members, password, _log, ending.Token);
+        await RootAccount.ApplyAsync(Member, _options.Auth, _log, ending.Token);
     }
 
     private static void ThrowIfFaulted(Exception? failure)

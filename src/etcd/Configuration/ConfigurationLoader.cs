@@ -181,11 +181,7 @@ internal sealed class ConfigurationLoader(
             return Refuse(_defaultLog, words, passwordError);
         }
 
-        if (password.Length > 0)
-        {
-            options = options with { Auth = options.Auth with { RootPassword = () => password } };
-        }
-
+        options = options with { Auth = RootPassword.AddTo(options.Auth, environment, password) };
         LogSettings.Build(settings, out string logError);
         if (logError.Length > 0)
         {

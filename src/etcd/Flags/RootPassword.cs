@@ -1,3 +1,4 @@
+using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Etcd.Flags;
@@ -13,6 +14,28 @@ internal static class RootPassword
 
     /// <summary>The chart sets this one, and it takes precedence.</summary>
     private const string OwnVariable = "NETCD_ROOT_PASSWORD";
+
+    /// <summary>The image's entry point sets this one, because Bitnami's image also protects existing data.</summary>
+    private const string ImageVariable = "NETCD_IMAGE";
+
+    private const string AllowVariable = "ALLOW_NONE_AUTHENTICATION";
+
+    /// <summary>Adds what the environment requests to the options.</summary>
+    public static AuthOptions AddTo(
+        AuthOptions options, IReadOnlyDictionary<string, string> environment, string password)
+    {
+        // A variable that is set but empty counts, because that is how a missing secret arrives.
+        string allowance = environment.GetValueOrDefault(AllowVariable, "").ToUpperInvariant();
+        bool isMissing = password.Length == 0 && allowance is not ("YES" or "TRUE" or "1")
+            && (allowance.Length > 0 || ((string[])[OwnVariable, Variable, FileVariable]).Any(environment.ContainsKey));
+        return password.Length == 0 && !isMissing ? options : options with
+        {
+            RootPassword = () => password,
+            IsRootPasswordForBootstrap = isMissing || !(IsSet(OwnVariable) || IsSet(ImageVariable)),
+        };
+
+        bool IsSet(string name) => environment.GetValueOrDefault(name, "").Length > 0;
+    }
 
     /// <summary>Warns of characters in a password file that its author has probably not meant.</summary>
     public static void WarnOfOddFile(IReadOnlyDictionary<string, string> environment, string password, ILog log)

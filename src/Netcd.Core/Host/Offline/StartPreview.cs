@@ -97,6 +97,28 @@ internal sealed class StartPreview
         return check.IsLate;
     }
 
+    /// <summary>Returns whether authentication is enabled, even if a member is running, or null if unknown.</summary>
+    public bool? FindAuthentication()
+    {
+        bool? found = HasAuthentication;
+        try
+        {
+            if (IsInUse)
+            {
+                StoredDatabase.Read(_disk, _options.DatabasePath, NullLog.Instance, null, it => found = HasUsers(it));
+            }
+        }
+        catch (Exception e) when (e is IOException or InvalidDatabaseException or InvalidDataException)
+        {
+            // The member has reused a page meanwhile.
+            return found;
+        }
+
+        return found;
+    }
+
+    private static bool HasUsers(BoltReader reader) => reader.Get(BucketId.Auth, "authEnabled"u8) is [1];
+
     private StoredDatabase AssumeCurrentDatabase()
     {
         try
@@ -118,7 +140,7 @@ internal sealed class StartPreview
 
     private void Scan(BoltReader reader)
     {
-        HasAuthentication = reader.Get(BucketId.Auth, "authEnabled"u8) is [1];
+        HasAuthentication = HasUsers(reader);
         reader.ForEach(BucketId.Alarm, (_, _) => HasAlarm = true);
         foreach (BucketId bucket in Enum.GetValues<BucketId>())
         {

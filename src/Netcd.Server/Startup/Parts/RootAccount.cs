@@ -1,7 +1,10 @@
 using Google.Protobuf;
 using Netcd.Core.Api;
+using Netcd.Core.Bootstrap;
+using Netcd.Core.Host;
 using Netcd.Core.Replication.Requests;
 using Netcd.Core.State.Auth;
+using Netcd.Primitives;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
@@ -15,6 +18,58 @@ internal static class RootAccount
 {
     private static readonly TimeSpan VersionPause = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>Returns why a member must not serve a cluster that has no authentication, or null.</summary>
+    /// <param name="options">Options with a root password.</param>
+    /// <param name="isNew">Whether this member is bootstrapping the cluster, and no client has written to it.</param>
+    public static string? RefusalOfOpenCluster(AuthOptions options, bool isNew) =>
+        (options.IsRootPasswordForBootstrap, options.RootPassword!().Length == 0, isNew) switch
+        {
+            (true, true, true) =>
+                "the user root has no password, so any client could read and change all keys. Set ETCD_ROOT_PASSWORD "
+                + "or ETCD_ROOT_PASSWORD_FILE, or accept this with ALLOW_NONE_AUTHENTICATION=yes",
+            (true, false, false) =>
+                "ETCD_ROOT_PASSWORD or ETCD_ROOT_PASSWORD_FILE is set, but authentication is disabled in this existing "
+                + "cluster, and enabling it would lock out the clients of all members. Remove the variable, which etcd "
+                + "ignores. To require authentication, then run `etcdctl user add root` and `etcdctl auth enable`",
+            _ => null,
+        };
+
+    /// <summary>Records a bootstrap before Raft starts, so that a restart in the middle of it continues it.</summary>
+    public static void Prepare(EtcdMember member, AuthOptions options)
+    {
+        if (options.IsRootPasswordForBootstrap && member.WasBootstrapped)
+        {
+            member.Environment.Files.Markers.Write(Marker.RootPending, "yes");
+        }
+    }
+
+    /// <summary>Does what the root password setting requires, once the member has caught up.</summary>
+    /// <exception cref="MemberStartException">The member must not serve, or the password cannot be used.</exception>
+    /// <exception cref="OperationCanceledException">The server was stopped first.</exception>
+    public static async Task ApplyAsync(
+        EtcdMember member, AuthOptions options, ILog log, CancellationToken cancellation)
+    {
+        Markers markers = member.Environment.Files.Markers;
+
+        // An initial member that starts late may find the others in use. That is read first, because a write can also
+        // follow the moment at which another member enables authentication.
+        bool isNew = markers.Has(Marker.RootPending) && member.Store.CurrentRevision <= 1 && member.Lessor.Count == 0
+            && !member.V2.Store.View.HoldsKeys;
+        if (!member.Auth.View.IsEnabled && RefusalOfOpenCluster(options, isNew) is { } refusal)
+        {
+            throw new MemberStartException(refusal);
+        }
+
+        string password = options.RootPassword!();
+        if (password.Length > 0 || !options.IsRootPasswordForBootstrap)
+        {
+            await EnableAsync(member.Auth, member.Members, password, log, cancellation);
+        }
+
+        await DiskWait.LeaveServingThread();
+        markers.Delete(Marker.RootPending);
+    }
 
     /// <summary>
     /// Completes once authentication is enabled. If it already is, the password of root stays as it is. The member must
