@@ -178,6 +178,14 @@ groups:
           summary: "etcd member {{ $labels.member_id }} has different keys than the other members"
           description: "Run `etcdctl doctor` for the next steps. ID 0 means that no majority agrees."
 
+      - alert: EtcdAccessDiffers
+        expr: netcd_access_differs{job="etcd"} > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "etcd member {{ $labels.instance }} has other users or roles than another member"
+          description: "Its log names them. Delete each of them, and add it again with its grants."
+
       - alert: EtcdDivergentDataKept
         expr: netcd_set_aside_bytes{job="etcd", state="divergent"} >= 0
         labels: { severity: critical }

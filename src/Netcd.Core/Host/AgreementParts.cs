@@ -4,6 +4,7 @@ using Netcd.Core.Duties.Recovery;
 using Netcd.Core.Replication.Consensus;
 using Netcd.Core.Replication.Peers;
 using Netcd.Core.Runtime.Lifecycle;
+using Netcd.Core.State.Auth;
 
 namespace Netcd.Core.Host;
 
@@ -18,6 +19,7 @@ internal sealed class AgreementParts
         MemberEnvironment environment,
         SharedParts shared,
         AppliedIndex applied,
+        AuthStore auth,
         BootstrapGuard bootstrap,
         TakeoverFence fence,
         PeerReleases releases,
@@ -38,12 +40,14 @@ internal sealed class AgreementParts
             IsSettled = () => applied.Value >= files.CommitIndex && state is { HasDatabase: true, Rules.Votes: true }
                 && fence is { IsPending: false, IsIsolated: false },
             BootstrapId = () => bootstrap.Id,
+            AccessParts = () => auth.DigestParts,
             IsConfirmed = () => Outcome.Verdict is { IsConfirmed: true, Refuses: false },
         };
         Check = new AgreementCheck(files.Membership, Exchange, Outcome, world.Clock)
         {
             Connections = new PeerConnections(files.Membership, peers, world.Clock),
             Releases = releases,
+            Access = new AccessDisputes(Exchange, world.Clock, log),
         };
     }
 

@@ -45,7 +45,11 @@ internal sealed partial class EtcdMember
         new V3ApplierOptions(_environment.Options.LeaseCheckpointPersist),
         new ApplyMetrics(_environment.Clock, _environment.Options.WarningApplyDuration, _environment.Metrics, _environment.Log))
     {
-        Auth = new AuthApplier(_auth, Lessor, Backend) { ShowsRightsOfRoot = Membership.Release.HasStorageVersion },
+        Auth = new AuthApplier(_auth, Lessor, Backend)
+        {
+            ShowsRightsOfRoot = Membership.Release.HasStorageVersion,
+            Etcd34Patch = () => Releases.Etcd34Patch(),
+        },
         Membership = new MembershipRequests(Membership, Backend),
         Store = Store,
         SpaceAlarm = spaceAlarm,

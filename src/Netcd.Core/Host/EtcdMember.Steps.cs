@@ -174,7 +174,8 @@ internal sealed partial class EtcdMember
         _lostData = new LostDataCheck(_environment, Raft, AppliedIndex, _bootstrap);
         _takeover = new Takeover(_environment, AppliedIndex, _snapshots, Store) { HasLeader = () => Members.HasLeader };
         _agreement = new AgreementParts(
-            _environment, shared, AppliedIndex, _bootstrap, _takeover.Fence, Releases, c => _integrity.SecureAsync(c));
+            _environment, shared, AppliedIndex, _auth, _bootstrap, _takeover.Fence, Releases,
+            cause => _integrity.SecureAsync(cause));
         Announcer = new MemberAnnouncer(options, Membership, Proposer, world.Clock, log)
         {
             Form = new AnnouncementForm(Membership, Releases, AppliedIndex, files.CommitIndex, world.Clock),

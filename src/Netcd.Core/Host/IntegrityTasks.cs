@@ -66,6 +66,7 @@ internal sealed class IntegrityTasks
         snapshots.AllowsWithoutDatabase = Repair is null ? null : Repair.TryAllowSnapshot;
         metrics.Observe(() => files.Backend.Damage.Pages, () => divergent.Ids);
         metrics.Observe(agreement.Outcome, environment.State);
+        metrics.Observe(agreement.Check.Access);
         metrics.Repairing.Set(Repair is null ? 0 : 1);
         metrics.Progress.Set(1);
         _setAside = new SetAsideMonitor(environment, store);

@@ -19,6 +19,22 @@ internal static class DivergenceRisks
             : named.Where(static member => !member.IsRepairing).Select(member => OfMember(sample, member));
     }
 
+    /// <summary>Returns a finding if members differ only in users or roles, and no majority has decided.</summary>
+    public static IEnumerable<RiskAnswer> OfAccess(ClusterSample sample) =>
+        sample.Members.Where(static m => m.Integrity?.Agreement is { AccessDiffers: true }).ToArray()
+            is [_, ..] members && !Names(sample).Any()
+        ?
+        [
+            new(
+                Severity.Critical,
+                "The members have different users or roles",
+                "All members keep serving, but one may allow a request that another denies. In the log of "
+                + $"{Amounts.List([.. members.Select(static member => member.Name)])}, the line \"another member has "
+                + "different users or roles\" names them. Delete each of them, and add it again with its grants.",
+                null),
+        ]
+        : [];
+
     /// <summary>Returns whether a member reports that a majority has other keys than this one.</summary>
     public static bool IsNamed(ClusterSample sample, MemberSample member) => Names(sample).Contains(member.Id);
 

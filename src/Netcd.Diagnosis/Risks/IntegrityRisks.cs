@@ -15,6 +15,7 @@ internal static class IntegrityRisks
     public static IEnumerable<RiskAnswer> Of(ClusterSample sample) => sample.Members
         .SelectMany(member => member.Integrity is { } report ? OfMember(sample, member, report) : [])
         .Concat(DivergenceRisks.Of(sample))
+        .Concat(DivergenceRisks.OfAccess(sample))
         .Concat(DivergenceRisks.OfKept(sample));
 
     /// <summary>Returns whether a member's data is damaged, or may differ from the others'.</summary>

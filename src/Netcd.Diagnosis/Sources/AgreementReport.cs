@@ -12,9 +12,13 @@ internal sealed record AgreementReport(
     private const string RefusingName = "netcd_divergence_refusing";
     private const string BoundName = "netcd_divergence_revision";
     private const string PeerName = "netcd_peer_agreed_revision";
+    private const string AccessName = "netcd_access_differs";
 
     /// <summary>The metrics that are read.</summary>
-    public static string[] Names => [RefusingName, BoundName, PeerName];
+    public static string[] Names => [RefusingName, BoundName, PeerName, AccessName];
+
+    /// <summary>Whether another member has the same keys, but other users or roles.</summary>
+    public bool AccessDiffers { get; private init; }
 
     /// <summary>Reads a metrics page. Returns null for etcd and for netcd before 0.7.</summary>
     public static AgreementReport? Of(MetricsPage page) => page.Sum(RefusingName) is not { } refusing ? null : new(
@@ -23,5 +27,8 @@ internal sealed record AgreementReport(
         [
             .. page.Values(BoundName).Select(static s => (MetricsPage.LabelOf(s.Labels, "member_id"),
                 MetricsPage.LabelOf(s.Labels, "bound") == "agreed", (long)s.Value)),
-        ]);
+        ])
+    {
+        AccessDiffers = page.Sum(AccessName) > 0,
+    };
 }

@@ -9,8 +9,33 @@ namespace Netcd.Core.Tests.Auth;
 public sealed class AccessRulesTests
 {
     [Fact]
-    public void Digest_is_that_of_earlier_releases() =>
+    public void Digest_never_changes() =>
         Assert.Equal(1665707678867102901, AuthFixture.Enabled().Store.Digest);
+
+    [Theory]
+    [InlineData("r a b; r a c; r a c; r a b", "r a c", true)]
+    [InlineData("r a b; r b c", "r a c", true)]
+    [InlineData("r a c; w a b; w b c", "rw a c", true)]
+    [InlineData("r a b", "r a c", false)]
+    [InlineData("r a b", "w a b", false)]
+    [InlineData("r a b", "r a \0", false)]
+    public void Roles_have_the_same_digest_if_they_grant_the_same_keys(string one, string other, bool isSame)
+    {
+        Assert.Equal(isSame, DigestOf(one) == DigestOf(other));
+
+        static long DigestOf(string grants)
+        {
+            var fixture = new AuthFixture();
+            fixture.Do(AuthRoleAdd, new AuthRoleAddRequest { Name = "app" });
+            foreach (string[] grant in grants.Split("; ").Select(static each => each.Split(' ')))
+            {
+                var type = (Permission.Types.Type)Array.IndexOf(["r", "w", "rw"], grant[0]);
+                fixture.Grant("app", type, grant[1], grant[2]);
+            }
+
+            return fixture.Store.Digest;
+        }
+    }
 
     [Fact]
     public void Random_changes_leave_the_same_state_as_reading_the_database()

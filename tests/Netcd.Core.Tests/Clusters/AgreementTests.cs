@@ -1,8 +1,12 @@
+using Google.Protobuf;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Replication.Peers;
 using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Core.Tests.Releases;
+using Netcd.Protocol.Auth;
+using Netcd.Protocol.Codec;
 using Netcd.Protocol.Errors;
+using Netcd.Protocol.Rpc;
 using Netcd.Raft;
 
 namespace Netcd.Core.Tests.Clusters;
@@ -124,7 +128,7 @@ public sealed class AgreementTests
     }
 
     [Fact]
-    public void Members_without_fingerprints_name_a_member_but_do_not_stop_it()
+    public void Members_without_fingerprints_outvote_a_member_by_their_hashes()
     {
         TestCluster cluster = Filled(3, static o => o with { ScrubInterval = TimeSpan.FromSeconds(2) });
         cluster.Network.WithoutFingerprints.UnionWith(cluster.Members.Skip(1).Select(static member => member.Url));
@@ -132,11 +136,11 @@ public sealed class AgreementTests
         cluster.RunFor(2 * Rounds);
 
         Assert.True(cluster.Members[0].Log.Has($"divergent-member-ids={cluster.Members[0].Id:x}"));
-        Assert.Empty(Refusing(cluster));
+        Assert.Equal([cluster.Members[0]], Refusing(cluster));
     }
 
     [Fact]
-    public void Two_members_that_differ_keep_serving_while_the_third_has_no_fingerprint()
+    public void A_third_member_without_a_fingerprint_decides_a_dispute_by_its_hash()
     {
         TestCluster cluster = Filled(3);
         (TestMember wrong, TestMember right) = (cluster.Members[0], cluster.Members[1]);
@@ -147,8 +151,40 @@ public sealed class AgreementTests
         wrong.Start();
         cluster.RunFor(Rounds);
 
-        Assert.Empty(Refusing(cluster));
+        Assert.Equal([wrong], Refusing(cluster));
         Assert.True(right.Log.Has($"divergent-member-ids={wrong.Id:x}"), "the hashes did not decide the dispute");
+    }
+
+    [Theory]
+    [InlineData(2, false)]
+    [InlineData(3, true)]
+    public void A_different_role_is_named_and_stops_a_member_only_against_a_majority(int size, bool stops)
+    {
+        TestCluster cluster = Filled(size);
+        TestMember wrong = cluster.Members.First(member => member != cluster.Leader);
+        cluster.Network.Rewrite = message => message.To != wrong.Id ? message : Falsified(message);
+        var grant = new Permission { Key = ByteString.CopyFromUtf8("right") };
+        Change(InternalRequestKind.AuthRoleAdd, new AuthRoleAddRequest { Name = "same" });
+        Change(InternalRequestKind.AuthRoleAdd, new AuthRoleAddRequest { Name = "app" });
+        Change(
+            InternalRequestKind.AuthRoleGrantPermission,
+            new AuthRoleGrantPermissionRequest { Name = "app", Perm = grant });
+        cluster.RunFor(Rounds);
+        cluster.Members.ToList().ForEach(member => cluster.Restart(member));
+        cluster.RunFor(Rounds);
+
+        Assert.Equal(stops ? [wrong] : [], Refusing(cluster));
+        Assert.All(cluster.Members, static member => Assert.True(member.Log.Has("differing=role app")));
+        Assert.False(wrong.Log.Has("role same"));
+
+        Change(InternalRequestKind.AuthRoleDelete, new AuthRoleDeleteRequest { Role = "app" });
+        cluster.RunFor(Rounds);
+        Assert.Empty(Refusing(cluster));
+
+        void Change(InternalRequestKind kind, IMessage request) => Assert.Equal(
+            EtcdError.None,
+            cluster.Do(async () => await cluster.Leader!.Member!.Auth.ChangeAsync(default, kind, request, default))
+                .Error);
     }
 
     [Fact]

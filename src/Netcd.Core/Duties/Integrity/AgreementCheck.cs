@@ -32,6 +32,9 @@ internal sealed class AgreementCheck(
     /// <summary>Tells which members run etcd.</summary>
     public required PeerReleases Releases { get; init; }
 
+    /// <summary>Receives the differences in users and roles.</summary>
+    public required AccessDisputes Access { get; init; }
+
     /// <summary>Whether every other member compares fingerprints, or null while that is unknown. Thread-safe.</summary>
     public bool? CoversAll =>
         Others.Any(member => RunsOtherProgram(member) || !_hasFingerprints.GetValueOrDefault(member.Id, true)) ? false
@@ -79,6 +82,9 @@ internal sealed class AgreementCheck(
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    private static Comparison[] WithoutAccess(IEnumerable<Comparison> compared) =>
+        [.. compared.Select(static each => each.WithoutAccess())];
+
     private bool RunsOtherProgram(Member member) => Releases.ProgramOf(member.Id) == PeerProgram.Etcd;
 
     private async Task CompareAsync(CancellationToken cancellation)
@@ -91,29 +97,36 @@ internal sealed class AgreementCheck(
         MembershipView view = membership.View;
         ulong[] voters = [.. view.Voters()];
         Comparison[] compared = await AskAsync(Askable, own.Index, cancellation);
+        ulong[] responded = [.. compared.Select(static each => each.Peer.Id)];
 
         // A member without the digest could not decide a dispute about it, so then only the keys count.
         bool omitsAccess = Others.Any(
             member => RunsOtherProgram(member) || !_hasAccessDigest.GetValueOrDefault(member.Id, true));
-        compared = omitsAccess ? [.. compared.Select(static each => each.WithoutAccess())] : compared;
-        Dictionary<ulong, FingerprintPoint> matches = compared.Where(static each => each.Own == each.Theirs)
-            .ToDictionary(static each => each.Peer.Id, static each => each.Own);
-        matches[membership.LocalId] = own;
-        AgreementVerdict verdict =
-            outcome.Verdict.Among([.. view.Members.Select(static member => member.Id)]).AfterMatches(matches, voters);
-        if (compared.Where(static each => each.Own != each.Theirs).MinBy(static each => each.Own.Index) is { } first)
+        compared = omitsAccess ? WithoutAccess(compared) : compared;
+        Comparison[] ballot = await AtFirstDifferenceAsync(compared, cancellation);
+        ballot = omitsAccess ? WithoutAccess(ballot) : ballot;
+        await Access.UpdateAsync(
+            [.. compared.Where(static each => each.DiffersOnlyInAccess).Select(static each => each.Peer)],
+            id => view.Find(id) is not null && !responded.Contains(id),
+            cancellation);
+
+        // Without a majority, a difference in access alone stops nobody. It must not acquit an outvoted member either.
+        AgreementVerdict verdict = outcome.Verdict.Among([.. view.Members.Select(static member => member.Id)]);
+        if (ballot is [_, ..] && new KeyVote<FingerprintPoint>(StatesOf(ballot)).Majority(voters) is null
+            && !verdict.IsNamed(membership.LocalId))
         {
-            Comparison[] again = await AskAsync(
-                compared.Where(each => each.Own.Index > first.Own.Index).Select(static each => each.Peer),
-                first.Own.Index,
-                cancellation);
-            Dictionary<ulong, FingerprintPoint> states = compared
-                .Concat(omitsAccess ? again.Select(static each => each.WithoutAccess()) : again)
-                .Where(each => each.Own.Index == first.Own.Index)
-                .ToDictionary(static each => each.Peer.Id, static each => each.Theirs);
-            states[membership.LocalId] = first.Own;
-            verdict = verdict.AfterVote(
-                states, voters, [.. compared.Where(static each => each.IsConfirmed).Select(static c => c.Peer.Id)]);
+            compared = WithoutAccess(compared.Where(each => each.Matches || !verdict.IsNamed(each.Peer.Id)));
+            ballot = WithoutAccess(ballot.Where(each => !verdict.IsNamed(each.Peer.Id)));
+        }
+
+        Dictionary<ulong, FingerprintPoint> matches =
+            compared.Where(static each => each.Matches).ToDictionary(static each => each.Peer.Id, static c => c.Own);
+        matches[membership.LocalId] = own;
+        verdict = verdict.AfterMatches(matches, voters);
+        if (!ballot.All(static each => each.Matches))
+        {
+            ulong[] confirmed = [.. compared.Where(static each => each.IsConfirmed).Select(static c => c.Peer.Id)];
+            verdict = verdict.AfterVote(StatesOf(ballot), voters, confirmed);
         }
 
         foreach (ulong id in _hasFingerprints.Keys.Where(id => view.Find(id) is null))
@@ -122,8 +135,27 @@ internal sealed class AgreementCheck(
             _hasAccessDigest.TryRemove(id, out _);
         }
 
-        await outcome.UpdateAsync(verdict, [.. compared.Select(static each => each.Peer.Id)]);
+        await outcome.UpdateAsync(verdict, responded, CoversAll == true);
     }
+
+    /// <summary>Returns the comparisons at the lowest index at which a member differs, or none if all match.</summary>
+    private async Task<Comparison[]> AtFirstDifferenceAsync(Comparison[] compared, CancellationToken cancellation)
+    {
+        if (compared.Where(static each => !each.Matches).Min(static each => (ulong?)each.Own.Index) is not { } index)
+        {
+            return [];
+        }
+
+        Comparison[] again = await AskAsync(
+            compared.Where(each => each.Own.Index > index).Select(static each => each.Peer), index, cancellation);
+        return [.. compared.Concat(again).Where(each => each.Own.Index == index)];
+    }
+
+    private Dictionary<ulong, FingerprintPoint> StatesOf(Comparison[] ballot) =>
+        new(ballot.ToDictionary(static each => each.Peer.Id, static each => each.Theirs))
+        {
+            [membership.LocalId] = ballot[0].Own,
+        };
 
     private async Task<Comparison[]> AskAsync(IEnumerable<Member> peers, ulong index, CancellationToken cancellation) =>
         [.. (await Task.WhenAll(peers.Select(peer => AskAsync(peer, index, cancellation)))).OfType<Comparison>()];
@@ -160,6 +192,10 @@ internal sealed class AgreementCheck(
 
     private sealed record Comparison(Member Peer, FingerprintPoint Own, FingerprintPoint Theirs, bool IsConfirmed)
     {
+        public bool Matches => Own == Theirs;
+
+        public bool DiffersOnlyInAccess => !Matches && WithoutAccess().Matches;
+
         public Comparison WithoutAccess() =>
             this with { Own = Own with { Access = 0 }, Theirs = Theirs with { Access = 0 } };
     }

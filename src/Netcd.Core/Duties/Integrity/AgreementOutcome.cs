@@ -26,7 +26,7 @@ internal sealed class AgreementOutcome
     {
         (_divergent, _state, _onlyReports, _world, _log) = (divergent, state, onlyReports, world, log);
         _verdict = new AgreementVerdict(self, divergent.Differences);
-        SetStatus();
+        SetStatus(coversAll: false);
     }
 
     /// <summary>The current verdict. Thread-safe.</summary>
@@ -44,11 +44,14 @@ internal sealed class AgreementOutcome
     public required Func<Difference, Task> BeforeStoring { get; init; }
 
     /// <summary>Takes the result of a round.</summary>
-    public async Task UpdateAsync(AgreementVerdict verdict, ulong[] compared)
+    /// <param name="verdict">The verdict.</param>
+    /// <param name="compared">The other members that were compared.</param>
+    /// <param name="coversAll">Whether all members have fingerprints, which then overrule the hashes.</param>
+    public async Task UpdateAsync(AgreementVerdict verdict, ulong[] compared, bool coversAll = false)
     {
         bool hasChanged = !verdict.Differences.SequenceEqual(_verdict.Differences);
         (_verdict, _compared) = (verdict, compared);
-        SetStatus();
+        SetStatus(coversAll);
         if (verdict.Differences.IsEmpty)
         {
             if (hasChanged)
@@ -83,11 +86,12 @@ internal sealed class AgreementOutcome
         }
     }
 
-    private void SetStatus()
+    private void SetStatus(bool coversAll)
     {
         if (_state.HasDatabase)
         {
-            _state.SetDivergent(_verdict.Refuses && !_onlyReports);
+            bool refuses = _verdict.Refuses || (!coversAll && _divergent.IsOutvotedByHash(_verdict.Self));
+            _state.SetDivergent(refuses && !_onlyReports);
         }
     }
 

@@ -84,7 +84,8 @@ internal sealed record AgreementVerdict(ulong Self, ImmutableArray<Difference> D
                     Math.Max(own.Revision, others.Max(other => states[other].Revision)));
     }
 
-    private bool IsNamed(ulong id) => Differences.Any(each => each.Member == id && each.IsOutvoted);
+    /// <summary>Returns whether a majority has outvoted a member.</summary>
+    public bool IsNamed(ulong id) => Differences.Any(each => each.Member == id && each.IsOutvoted);
 
     /// <summary>A member that lags can match at an index before the difference, which proves nothing.</summary>
     private bool IsNews(ulong id, ulong index) =>

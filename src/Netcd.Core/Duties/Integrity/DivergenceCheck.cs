@@ -8,7 +8,7 @@ namespace Netcd.Core.Duties.Integrity;
 
 /// <summary>
 /// Compares the hashes of the keys while a member runs etcd or an earlier release, and so has no fingerprint. It names
-/// the members in the minority, but stops none. Each compaction leaves a hash behind, which makes the comparison free.
+/// the members that a majority of the voters contradicts. Each compaction leaves a hash behind, which makes that free.
 /// </summary>
 internal sealed class DivergenceCheck(
     MvccStore store, ClusterMembership membership, PeerHashes peers, IWorld world, ILog log)
@@ -95,11 +95,12 @@ internal sealed class DivergenceCheck(
         hashes[membership.LocalId] = own.Hash;
         var vote = new KeyVote<uint>(hashes);
         string[] differing = vote.Against(membership.LocalId) is [] ? []
-            : vote.Majority([membership.LocalId, .. answers.Select(static peer => peer.Id)]) is { } majority
+            : vote.Majority([.. membership.View.Voters()]) is { } majority
                 ? [.. hashes.Keys.Except(majority).Select(MemberIds.ToText)]
             : [DivergentMembers.Unknown];
 
         Divergent.Update(differing, isComplete);
+        Fingerprints.Wake();
 
         // A tie among the members that responded says nothing new if an earlier majority has named one of them.
         if (differing.Intersect(Divergent.Ids).Any())

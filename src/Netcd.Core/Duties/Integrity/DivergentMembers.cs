@@ -41,6 +41,9 @@ internal sealed class DivergentMembers
     /// <summary>Returns whether a member is known to differ.</summary>
     public bool Contains(ulong id) => _ids is { Length: > 0 } ids && ids.Contains(MemberIds.ToText(id));
 
+    /// <summary>Returns whether a majority of the voters had another hash than a member.</summary>
+    public bool IsOutvotedByHash(ulong id) => Volatile.Read(ref _byHash).Contains(MemberIds.ToText(id));
+
     /// <summary>Takes a comparison of hashes. Silence clears no finding, so an incomplete one only adds.</summary>
     public void Update(string[] differing, bool isComplete)
     {

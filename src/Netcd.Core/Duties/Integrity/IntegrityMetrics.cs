@@ -50,6 +50,12 @@ internal sealed class IntegrityMetrics(MetricRegistry registry)
             () => [.. divergent().Select(static id => KeyValuePair.Create(new[] { id }, 1.0))]);
     }
 
+    /// <summary>Registers the metric of differences in users and roles.</summary>
+    public void Observe(AccessDisputes disputes) => registry.GaugeFrom(
+        "netcd_access_differs",
+        "The number of other members that have the same keys as this one, but other users or roles.",
+        () => disputes.Rivals.Count);
+
     /// <summary>Registers the metrics of the comparison of fingerprints.</summary>
     public void Observe(AgreementOutcome outcome, MemberState state)
     {

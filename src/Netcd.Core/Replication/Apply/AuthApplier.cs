@@ -16,6 +16,9 @@ namespace Netcd.Core.Replication.Apply;
 /// </summary>
 internal sealed class AuthApplier(AuthStore store, Lessor lessor, IBackendWriter backend)
 {
+    private const int FirstPatchThatChecksRanges = 25;
+    private const int FirstPatchThatLetsRootRevoke = 27;
+
     private static readonly Permission Everything = new() { PermType = Permission.Types.Type.Readwrite, RangeEnd = ByteString.CopyFrom(0) };
 
     /// <summary>
@@ -23,6 +26,9 @@ internal sealed class AuthApplier(AuthStore store, Lessor lessor, IBackendWriter
     /// only the permissions that were granted to it.
     /// </summary>
     public bool ShowsRightsOfRoot { get; init; }
+
+    /// <summary>Returns the patch release of etcd 3.4 whose rules the other members follow, or null.</summary>
+    public Func<long?> Etcd34Patch { get; init; } = static () => null;
 
     /// <summary>
     /// Checks that the user named in an entry may make its request. The effect on the store depends only on the log, so
@@ -33,6 +39,13 @@ internal sealed class AuthApplier(AuthStore store, Lessor lessor, IBackendWriter
     public EtcdError Check(in InternalRequestView request, bool isWaiting)
     {
         AuthView view = store.View;
+        if (view.IsEnabled && request.Kind == InternalRequestKind.LeaseRevoke
+            && Etcd34Patch() < FirstPatchThatLetsRootRevoke)
+        {
+            long lease = LeaseRevokeRequest.Parser.ParseFrom(request.Body).ID;
+            return RequestPermissions.LeaseKeys(view.PermitOf(request.Username, request.AuthRevision), lease, lessor);
+        }
+
         return view.IsEnabled
             ? RequestPermissions.Entry(view.PermitOf(request.Username, request.AuthRevision), request.Kind, request.Body, lessor, skipsRanges: !isWaiting)
             : EtcdError.None;
@@ -117,7 +130,9 @@ internal sealed class AuthApplier(AuthStore store, Lessor lessor, IBackendWriter
             case InternalRequestKind.AuthRoleDelete:
                 return store.DeleteRole(AuthRoleDeleteRequest.Parser.ParseFrom(body).Role, backend);
             case InternalRequestKind.AuthRoleGrantPermission:
-                return store.GrantPermission(AuthRoleGrantPermissionRequest.Parser.ParseFrom(body), backend);
+                bool checksRange = Etcd34Patch() is null or >= FirstPatchThatChecksRanges;
+                return store.GrantPermission(
+                    AuthRoleGrantPermissionRequest.Parser.ParseFrom(body), checksRange, backend);
             case InternalRequestKind.AuthRoleRevokePermission:
                 return store.RevokePermission(AuthRoleRevokePermissionRequest.Parser.ParseFrom(body), backend);
             default:

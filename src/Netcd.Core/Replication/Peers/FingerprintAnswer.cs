@@ -9,4 +9,7 @@ internal readonly record struct FingerprintAnswer(FingerprintPoint? Point, bool 
 
     /// <summary>Whether the member has agreed with a majority since its start. Release 0.7 never says so.</summary>
     public bool IsConfirmed { get; init; }
+
+    /// <summary>The hash of each user and role, if they were asked for. They reveal no name.</summary>
+    public ulong[]? AccessParts { get; init; }
 }

@@ -6,4 +6,8 @@ namespace Netcd.Core.Replication.Peers;
 /// <param name="From">Its ID.</param>
 /// <param name="To">The member that is meant. Another one may have its URL by now.</param>
 /// <param name="Index">The index.</param>
-internal sealed record FingerprintQuestion(ulong ClusterId, ulong BootstrapId, ulong From, ulong To, ulong Index);
+internal sealed record FingerprintQuestion(ulong ClusterId, ulong BootstrapId, ulong From, ulong To, ulong Index)
+{
+    /// <summary>Whether the answer should list its <see cref="FingerprintAnswer.AccessParts"/>.</summary>
+    public bool WantsAccessParts { get; init; }
+}

@@ -87,6 +87,14 @@ internal sealed class PeerReleases(ClusterMembership membership, IPeerCalls call
         return all;
     }
 
+    /// <summary>Returns the patch release of the members that run etcd 3.4, or null if there can be none.</summary>
+    /// <remarks>Until one of them has connected, this assumes the release that Debian 12 ships.</remarks>
+    public long? Etcd34Patch() =>
+        membership.View is { ClusterVersion: { Major: 3, Minor: 4 }, Members.Length: > 1 } view
+            ? view.Members.Select(member => _named.GetValueOrDefault(member.Id))
+                .Max(static version => version is { Major: 3, Minor: 4 } ? (long?)version.Patch : null) ?? 23
+            : null;
+
     /// <summary>Those that did not answer are asked again.</summary>
     public void ForgetSilent()
     {

@@ -35,6 +35,7 @@ internal sealed class ProposalRules
             new(CheckPermissions, ReadsReplicatedState: true),
             new(CheckAlarms, ReadsReplicatedState: true),
             new(CheckSize),
+            new(CheckGrant),
         ];
     }
 
@@ -80,6 +81,13 @@ internal sealed class ProposalRules
 
     private static EtcdError CheckSize(ProposalRequest request) =>
         request.EntryBytes > request.Limits?.MaxEntryBytes ? EtcdError.RequestTooLarge : EtcdError.None;
+
+    // Some patch releases of etcd 3.4 would store such a grant, while the other members refuse it.
+    private static EtcdError CheckGrant(ProposalRequest request) =>
+        request.Kind == InternalRequestKind.AuthRoleGrantPermission
+        && AuthRoleGrantPermissionRequest.Parser.ParseFrom(request.Body).Perm is { } perm && !AuthStore.IsValid(perm)
+            ? EtcdError.InvalidAuthManagement
+            : EtcdError.None;
 
     // The v2 API has its own users, which its HTTP handlers check.
     private EtcdError CheckPermissions(ProposalRequest request) =>

@@ -8,7 +8,8 @@ namespace Netcd.Core.State.Auth;
 /// <summary>Hashes the rules that decide who may do what. Members compare it, so it must never change.</summary>
 /// <remarks>
 /// Two things are left out, because they differ in sound clusters that came from etcd: the auth revision, and the
-/// password hashes, which each member of etcd 3.4 salts by itself. The order of roles and permissions does not count.
+/// password hashes, which each member of etcd 3.4 salts by itself. A role counts by the keys that it grants, because
+/// etcd stores some repeated grants twice, and an unstable sort decides which.
 /// </remarks>
 internal static class AccessDigest
 {
@@ -19,7 +20,7 @@ internal static class AccessDigest
     {
         ulong name = Hash(user.Stored.Name.Span, user.HasNoPassword ? 1UL : 2UL);
         ulong sum = name;
-        foreach (string role in user.Stored.Roles)
+        foreach (string role in user.Stored.Roles.Distinct())
         {
             sum += Hash(Encoding.UTF8.GetBytes(role), name);
         }
@@ -31,9 +32,12 @@ internal static class AccessDigest
     {
         ulong name = Hash(role.Name.Span, 3);
         ulong sum = name;
-        foreach (Permission permission in role.KeyPermission)
+        foreach (var access in (Permission.Types.Type[])[Permission.Types.Type.Read, Permission.Types.Type.Write])
         {
-            sum += Hash(permission.RangeEnd.Span, Hash(permission.Key.Span, name + (ulong)permission.PermType));
+            foreach ((byte[] start, byte[]? end) in KeyRanges.Of(role.KeyPermission, access).Ranges)
+            {
+                sum += Hash(end, Hash(start, name + (ulong)access));
+            }
         }
 
         return sum;

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Netcd.Core.State.V2;
 using Netcd.Protocol.Auth;
 
@@ -13,6 +14,7 @@ internal sealed class AccessRules
     private readonly SortedDictionary<string, Role> _roles = new(Utf8Order.Instance);
     private readonly Dictionary<string, SortedSet<string>> _holders = [];
     private readonly List<string> _changedUsers = [];
+    private readonly ConcurrentDictionary<AccessHolder, ulong> _parts = new();
     private UserTable _table = UserTable.Empty;
     private ulong _digestSum;
 
@@ -21,6 +23,9 @@ internal sealed class AccessRules
 
     /// <summary>The roles in the order of their names. They must not be modified.</summary>
     public IReadOnlyDictionary<string, Role> Roles => _roles;
+
+    /// <summary>The part of the <see cref="AccessDigest"/> of each user and role. Any thread may read it.</summary>
+    public IReadOnlyDictionary<AccessHolder, ulong> Parts => _parts;
 
     /// <summary>Returns the <see cref="AccessDigest"/>.</summary>
     public long DigestOf(bool isEnabled) => AccessDigest.Of(isEnabled, _digestSum);
@@ -43,7 +48,7 @@ internal sealed class AccessRules
         RemoveUser(user.Name);
         _users.Add(user.Name, user);
         _changedUsers.Add(user.Name);
-        _digestSum += AccessDigest.PartOf(user);
+        _digestSum += _parts[new(IsRole: false, user.Name)] = AccessDigest.PartOf(user);
         foreach (string role in user.Stored.Roles)
         {
             if (!_holders.TryGetValue(role, out SortedSet<string>? names))
@@ -64,7 +69,7 @@ internal sealed class AccessRules
         }
 
         _changedUsers.Add(name);
-        _digestSum -= AccessDigest.PartOf(user);
+        RemovePart(new(IsRole: false, name));
         foreach (string role in user.Stored.Roles)
         {
             if (_holders.TryGetValue(role, out SortedSet<string>? names) && names.Remove(name) && names.Count == 0)
@@ -81,17 +86,15 @@ internal sealed class AccessRules
     {
         RemoveRole(name);
         _roles.Add(name, role);
-        _digestSum += AccessDigest.PartOf(role);
+        _digestSum += _parts[new(IsRole: true, name)] = AccessDigest.PartOf(role);
     }
 
     /// <summary>Removes a role and returns it, or returns null if there is none. Its holders still list it.</summary>
     public Role? RemoveRole(string name)
     {
-        if (_roles.Remove(name, out Role? role))
-        {
-            _digestSum -= AccessDigest.PartOf(role);
-        }
-
-        return role;
+        RemovePart(new(IsRole: true, name));
+        return _roles.Remove(name, out Role? role) ? role : null;
     }
+
+    private void RemovePart(AccessHolder holder) => _digestSum -= _parts.TryRemove(holder, out ulong part) ? part : 0;
 }

@@ -55,15 +55,19 @@ internal sealed partial class AuthStore
         return EtcdError.None;
     }
 
+    /// <summary>Returns whether a permission covers any key.</summary>
+    public static bool IsValid(Permission permission) =>
+        !permission.Key.IsEmpty && !new KeyRange(permission.Key.Span, permission.RangeEnd.Span).IsEmpty;
+
     /// <summary>Gives a permission on a range to a role, or changes the kind of one it has.</summary>
-    public EtcdError GrantPermission(AuthRoleGrantPermissionRequest request, IBackendWriter backend)
+    public EtcdError GrantPermission(AuthRoleGrantPermissionRequest request, bool checksRange, IBackendWriter backend)
     {
         if (request.Perm is not { } permission)
         {
             return EtcdError.PermissionNotGiven;
         }
 
-        if (permission.Key.IsEmpty || new KeyRange(permission.Key.Span, permission.RangeEnd.Span).IsEmpty)
+        if (checksRange && !IsValid(permission))
         {
             return EtcdError.InvalidAuthManagement;
         }

@@ -46,6 +46,9 @@ internal sealed partial class AuthStore
     /// <summary>The <see cref="AccessDigest"/> of the newest state. Apply loop only.</summary>
     public long Digest { get; private set; }
 
+    /// <summary>What each user and role adds to the <see cref="Digest"/>. Thread-safe.</summary>
+    public IReadOnlyDictionary<AccessHolder, ulong> DigestParts => Volatile.Read(ref _rules).Parts;
+
     /// <summary>User names in order. Apply loop only.</summary>
     public IEnumerable<string> Users => _rules.Users.Keys;
 

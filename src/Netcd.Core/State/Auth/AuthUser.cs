@@ -13,8 +13,8 @@ internal sealed class AuthUser
         Stored = stored;
         Name = stored.Name.ToStringUtf8();
         Permission[] permissions = [.. stored.Roles.SelectMany(name => roles.TryGetValue(name, out Role? role) ? role.KeyPermission : [])];
-        Readable = KeyRanges.Of(permissions.Where(static p => p.PermType is Permission.Types.Type.Read or Permission.Types.Type.Readwrite));
-        Writable = KeyRanges.Of(permissions.Where(static p => p.PermType is Permission.Types.Type.Write or Permission.Types.Type.Readwrite));
+        Readable = KeyRanges.Of(permissions, Permission.Types.Type.Read);
+        Writable = KeyRanges.Of(permissions, Permission.Types.Type.Write);
         IsRoot = stored.Roles.Contains(AuthCaller.Root);
     }
 

@@ -17,6 +17,10 @@ internal sealed class KeyRanges
         _ends = ends;
     }
 
+    /// <summary>The keys for which permissions give one kind of access, which is either reading or writing.</summary>
+    public static KeyRanges Of(IEnumerable<Permission> permissions, Permission.Types.Type access) =>
+        Of(permissions.Where(each => each.PermType == access || each.PermType == Permission.Types.Type.Readwrite));
+
     /// <summary>The union of what permissions give; those that hold no key count for nothing.</summary>
     public static KeyRanges Of(IEnumerable<Permission> permissions)
     {
@@ -69,6 +73,9 @@ internal sealed class KeyRanges
 
         return range.Key.SequenceCompareTo(end) < 0 && !range.IsOpen && (range.IsSingle || range.End.SequenceCompareTo(end) <= 0);
     }
+
+    /// <summary>The ranges in order. An end is exclusive, and null if there is none.</summary>
+    public IEnumerable<(byte[] Start, byte[]? End)> Ranges => _starts.Zip(_ends);
 
     private int LastStartUpTo(ReadOnlySpan<byte> key)
     {

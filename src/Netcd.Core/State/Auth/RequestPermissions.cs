@@ -87,13 +87,12 @@ internal static class RequestPermissions
     }
 
     /// <summary>The end or renewal of a lease: WRITE on all its keys, or root.</summary>
-    public static EtcdError LeaseWrites(in Permit permit, long leaseId, Lessor lessor)
-    {
-        if (leaseId == 0 || permit.Admin == EtcdError.None)
-        {
-            return EtcdError.None;
-        }
+    public static EtcdError LeaseWrites(in Permit permit, long leaseId, Lessor lessor) =>
+        leaseId == 0 || permit.Admin == EtcdError.None ? EtcdError.None : LeaseKeys(permit, leaseId, lessor);
 
+    /// <summary>WRITE on all keys of a lease, for which even root needs current credentials.</summary>
+    public static EtcdError LeaseKeys(in Permit permit, long leaseId, Lessor lessor)
+    {
         foreach (ReadOnlyMemory<byte> key in lessor.Keys(leaseId))
         {
             EtcdError error = permit.Write(key.Span, default);

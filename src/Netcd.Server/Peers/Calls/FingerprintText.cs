@@ -10,6 +10,7 @@ namespace Netcd.Server.Peers.Calls;
 internal static class FingerprintText
 {
     private const string Query = "?fingerprint=";
+    private const string PartsQuery = "&access";
     private const string Word = "fingerprint";
 
     // Release 0.7 reads only the beginning of the first word, and refuses a further number.
@@ -17,27 +18,34 @@ internal static class FingerprintText
 
     public static string PathOf(FingerprintQuestion question) =>
         $"/raft/probing{Query}{question.ClusterId:x}-{question.BootstrapId:x}-{question.From:x}-{question.To:x}-"
-        + $"{question.Index:x}";
+        + $"{question.Index:x}{(question.WantsAccessParts ? PartsQuery : "")}";
 
     /// <summary>Returns the question in a query string, or null for an ordinary probe.</summary>
     public static FingerprintQuestion? ReadQuestion(string query) =>
         query.StartsWith(Query, StringComparison.Ordinal)
-        && Numbers(query[Query.Length..].Split('-')) is [var cluster, var bootstrap, var from, var to, var index]
+        && Numbers(query[Query.Length..].Split('&')[0].Split('-'))
+            is [var cluster, var bootstrap, var from, var to, var index]
             ? new FingerprintQuestion(cluster, bootstrap, from, to, index)
+            {
+                WantsAccessParts = query.EndsWith(PartsQuery, StringComparison.Ordinal),
+            }
             : null;
 
     public static string Write(FingerprintAnswer answer) =>
         answer.Point is var (index, revision, fingerprint, _)
-            ? $"{(answer.IsConfirmed ? ConfirmedWord : Word)} {index:x} {revision:x} {fingerprint:x}\n"
+            ? $"{(answer.IsConfirmed ? ConfirmedWord : Word)} {index:x} {revision:x} {fingerprint:x}"
+                + $"{string.Concat(answer.AccessParts?.Select(static part => $" {part:x}") ?? [])}\n"
             : $"{Word}\n";
 
     /// <summary>Reads the body of a successful response. One that was cut short has no point.</summary>
     public static FingerprintAnswer ReadAnswer(string body, long access = 0) =>
         !body.StartsWith(Word, StringComparison.Ordinal) ? FingerprintAnswer.Unsupported
-        : body.EndsWith('\n') && Numbers(body[..^1].Split(' ')[1..]) is [var index, var revision, var fingerprint]
+        : body.EndsWith('\n')
+          && Numbers(body[..^1].Split(' ')[1..]) is [var index, var revision, var fingerprint, .. var parts]
             ? new(new FingerprintPoint(index, (long)revision, (long)fingerprint, access))
             {
                 IsConfirmed = body.StartsWith(ConfirmedWord + " ", StringComparison.Ordinal),
+                AccessParts = parts is [] ? null : parts,
             }
         : new(null);
 

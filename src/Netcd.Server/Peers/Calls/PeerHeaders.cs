@@ -38,8 +38,8 @@ internal static class PeerHeaders
     /// <summary>The <see cref="PeerMembers.BackupPosition"/> of a member list. Only netcd sends it.</summary>
     internal const string BackupPosition = "X-Netcd-Backup-Position";
 
-    /// <summary>The digest of users and roles. Earlier releases refuse a fingerprint with a further number.</summary>
-    internal const string AccessDigest = "X-Netcd-Access-Digest";
+    /// <summary>The digest of users and roles. Release 0.9 sends one that is not comparable, by another name.</summary>
+    internal const string AccessDigest = "X-Netcd-Effective-Access";
 
     /// <summary>The <see cref="PeerStanding"/> of a member list, unless it is settled. Only netcd sends it.</summary>
     public const string Standing = "X-Netcd-Standing";
