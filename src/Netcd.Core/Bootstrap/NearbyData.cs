@@ -9,7 +9,10 @@ internal static class NearbyData
     private const int MaxEntries = 1000;
 
     /// <summary>Returns why no cluster may be bootstrapped in a data directory without a WAL, or null.</summary>
-    public static string? FindRefusal(IDisk disk, string dataDirectory)
+    /// <param name="disk">The disk.</param>
+    /// <param name="dataDirectory">The data directory.</param>
+    /// <param name="isUnused">Returns whether the member in another data directory has nothing to lose.</param>
+    public static string? FindRefusal(IDisk disk, string dataDirectory, Func<string, bool> isUnused)
     {
         string directory = Path.TrimEndingDirectorySeparator(
             Path.IsPathRooted(dataDirectory) ? dataDirectory : Path.GetFullPath(dataDirectory));
@@ -26,7 +29,8 @@ internal static class NearbyData
                     .Where(static name => !name.Split('.').Intersect(["removed", "damaged", "divergent"]).Any())
                     .Select(name => $"{directory}/{name}"),
             ];
-        string? way = Array.Find(candidates, candidate => HasStoppedMember(disk, candidate + "/member")) is { } other
+        string? other = Array.Find(candidates, each => HasStoppedMember(disk, each + "/member") && !isUnused(each));
+        string? way = other is not null
             ? $"{other} has. Start this member with --data-dir={ShellText.Quote(other)}"
             : !isChosen && HasStoppedMember(disk, directory)
                 ? "it has the content of a member directory. Move those files one level down with "

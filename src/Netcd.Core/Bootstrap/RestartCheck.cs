@@ -35,6 +35,8 @@ internal sealed class RestartCheck(StartFacts facts, InspectedLog log)
 
     private bool HasPeers => _configuration.Voters.Concat(_configuration.Learners).Any(id => id != _self);
 
+    private bool OthersAreQuorum => _configuration.Voters.Count(id => id != _self) > _configuration.Voters.Count / 2;
+
     private bool IsForced => _options.ForceNewCluster || facts.Takeover.HasWon;
 
     private bool CanBeRepaired => facts.MayRepair && _configuration.Voters.Any(id => id != _self);
@@ -108,9 +110,9 @@ internal sealed class RestartCheck(StartFacts facts, InspectedLog log)
     }
 
     public Exception? ForgottenForce() => BootstrapException.If(
-        _options.ForceNewCluster && facts.Markers.Has(Marker.Forced) && HasPeers,
-        "--force-new-cluster has been set since the last start, and this member has peers now, so it would split the "
-        + "cluster. Remove --force-new-cluster from its settings. If the other members are really lost, run "
+        _options.ForceNewCluster && facts.Markers.Has(Marker.Forced) && OthersAreQuorum,
+        "--force-new-cluster has been set since the last start, and the other voters are a quorum now, so it would "
+        + "split the cluster. Remove --force-new-cluster from its settings. If the other members are really lost, run "
         + $"`rm {ShellText.Path(facts.Markers.PathOf(Marker.Forced))}` and start it again");
 
     public Exception? SeparateCluster() =>

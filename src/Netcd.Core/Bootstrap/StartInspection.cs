@@ -42,7 +42,7 @@ internal sealed class StartInspection(MemberOptions options, IDisk disk, TimePro
             HasReplacement = repair is { Step: RepairStep.Install } && HasReceived(repair.Number),
             HasLegacyKeys = new LegacyDirectory(disk, directory, log).Exists,
             NewestSnapshotName = _snapshots.NewestIndex(),
-            MisplacedData = hasWal ? null : NearbyData.FindRefusal(disk, directory),
+            MisplacedData = hasWal ? null : NearbyData.FindRefusal(disk, directory, IsUnused),
         };
         if (facts.HasReplacement)
         {
@@ -70,6 +70,9 @@ internal sealed class StartInspection(MemberOptions options, IDisk disk, TimePro
             return facts with { LogDamage = e };
         }
     }
+
+    private bool IsUnused(string directory) =>
+        UnusedMember.IsIn(options with { DataDirectory = directory, WalDirectory = null }, disk, clock);
 
     private bool HasReceived(ulong index) => disk.FileExists(_snapshots.DatabasePath(index));
 
