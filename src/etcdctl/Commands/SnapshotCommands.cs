@@ -28,7 +28,8 @@ internal static class SnapshotCommands
 
                     With several endpoints, the snapshot comes from a member that has all acknowledged writes.
                     The command waits for the member for --dial-timeout or --command-timeout, whichever is longer.
-                    If the member cannot confirm that it is current, the command saves its data but exits with status 5.
+                    If the member cannot confirm that it is current, the command saves its data and warns.
+                    It then exits with status 5 only if another member responds and has a higher revision.
                     An existing snapshot with a higher revision is not replaced, but renamed to FILE.revision-N.
                     """,
                 Flags = [Flag.Text("consistency", "linearizable (l), or serializable (s) to accept stale data", "l")],
@@ -79,9 +80,13 @@ internal static class SnapshotCommands
         // The pipe is opened first, so that its reader sees the end of the input if the login fails.
         string path = invocation.Arguments[0];
         using SnapshotSink? sink = await SnapshotSink.OpenAsync(context, path, session.ExplicitTimeout);
-        string endpoint = await SnapshotSource.ChooseAsync(session, mayBeStale, limit.Token);
+        (string endpoint, string? doubt) = await SnapshotSource.ChooseAsync(session, limit.Token);
         await using var client = await session.ConnectAsync(session.Options with { Endpoints = [endpoint] });
-        CurrencyCheck? check = mayBeStale || session.Options.Endpoints.Count > 1 ? null : new(client, session);
+        var check = new CurrencyCheck(client, session)
+        {
+            Confirms = !mayBeStale && session.Options.Endpoints.Count == 1,
+            Doubt = mayBeStale ? null : doubt,
+        };
         string version =
             await new SnapshotSave(context, session.Release, client, path, sink, check).RunAsync(limit.Token);
         if (sink is not { IsStandardOutput: true })
@@ -90,9 +95,16 @@ internal static class SnapshotCommands
             context.Out.Write(version.Length > 0 ? $"Server version {version}\n" : "");
         }
 
-        return check?.Doubt is not { } doubt ? ExitCode.Success : throw new CommandException(
+        if (check is { Doubt: not null, Ahead: null })
+        {
+            context.Warn(
+                $"Warning: the snapshot may be outdated, because {endpoint} could not confirm that it has all writes "
+                + $"({check.Doubt}). No other member showed a newer revision");
+        }
+
+        return check.Ahead is not { } ahead ? ExitCode.Success : throw new CommandException(
             ExitCode.Interrupted,
-            $"the snapshot was saved, but may be outdated, because {endpoint} could not confirm that it has all "
-            + $"writes ({doubt}). Save it from another member, or add --consistency=s to accept it");
+            $"the snapshot was saved, but is outdated, because {ahead} has a higher revision than {endpoint}. Save it "
+            + "from that member, or add --consistency=s to accept it");
     }
 }

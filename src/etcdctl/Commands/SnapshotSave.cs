@@ -22,7 +22,7 @@ namespace Netcd.Etcdctl.Commands;
 /// If there is a sink, the snapshot is streamed to it instead.
 /// </summary>
 internal sealed class SnapshotSave(
-    CtlContext context, ServerRelease release, EtcdClient client, string path, SnapshotSink? sink, CurrencyCheck? check)
+    CtlContext context, ServerRelease release, EtcdClient client, string path, SnapshotSink? sink, CurrencyCheck check)
 {
     private const int HashSize = 32;
     private const int PageSize = 512;
@@ -177,7 +177,7 @@ internal sealed class SnapshotSave(
             bool hasPiece;
             try
             {
-                await (check?.RunAsync(cancellation) ?? Task.CompletedTask);
+                await check.RunAsync(cancellation);
                 hasPiece = await pieces.MoveNextAsync();
             }
             catch (RpcException e) when (e.Code == RpcStatusCode.Unavailable && !e.IsLasting)

@@ -12,22 +12,22 @@ internal static class SnapshotSource
 {
     private static readonly TimeSpan WaitForOthers = TimeSpan.FromSeconds(2);
 
-    /// <summary>Returns the only endpoint, or one whose member has applied every acknowledged write.</summary>
+    /// <summary>Returns the only endpoint, a current one, or else the one with the highest revision.</summary>
     /// <param name="session">Has the endpoints.</param>
-    /// <param name="mayBeStale">Whether the member with the highest revision will do if none is current.</param>
     /// <param name="limit">Canceled when the command's timeout ends.</param>
-    /// <exception cref="CommandException">There is no such member, or the endpoints are several clusters.</exception>
-    public static async Task<string> ChooseAsync(CtlSession session, bool mayBeStale, CancellationToken limit)
+    /// <returns>The endpoint, and why it is not known to be current if it was asked.</returns>
+    /// <exception cref="CommandException">No member responds, or the endpoints are several clusters.</exception>
+    public static async Task<(string Url, string? Doubt)> ChooseAsync(CtlSession session, CancellationToken limit)
     {
         if (session.Options.Endpoints is [var only])
         {
-            return only;
+            return (only, null);
         }
 
         // The timeout of a large snapshot can be hours, which a member that is down must not use up.
         using var late = new CancellationTokenSource(Timeout.InfiniteTimeSpan, session.Options.Clock);
         using CancellationTokenRegistration ended = limit.Register(late.Cancel);
-        if (mayBeStale && session.ExplicitTimeout > TimeSpan.Zero)
+        if (session.ExplicitTimeout > TimeSpan.Zero)
         {
             late.CancelAfter(session.ExplicitTimeout / 2);
         }
@@ -43,18 +43,20 @@ internal static class SnapshotSource
             return candidate;
         }));
         Candidate[] current = [.. all.Where(static c => c.Cluster is not null).OrderBy(static c => c.Errors)];
-        if (mayBeStale && current.Length == 0 && all.MaxBy(static c => c.Revision) is { Revision: > 0 } newest)
+        Candidate[] responding = [.. all.Where(static c => c.Header is not null)];
+        bool isSplit = current.Length == 0
+            ? responding.DistinctBy(static c => c.Header!.ClusterId).Count() > 1
+            : current.Any(x => current.Any(y => !Lists(x.Cluster!, y.Cluster!)));
+        if (!isSplit && responding.MaxBy(static c => c.Header!.Revision) is { } newest)
         {
-            return newest.Url;
+            return current.Length > 0 ? (current[0].Url, null) : (newest.Url, newest.State);
         }
 
-        string? problem = current.Length == 0 ? "no endpoint is known to be up to date"
-            : current.Any(x => current.Any(y => !Lists(x.Cluster!, y.Cluster!))) ? "the endpoints are separate clusters"
-            : null;
-        return problem is null ? current[0].Url : throw new CommandException(
+        string problem = isSplit ? "the endpoints are separate clusters" : "no endpoint responds";
+        string advice = isSplit ? ". To save the data of one member anyway, name only that member in --endpoints" : "";
+        throw new CommandException(
             ExitCode.Interrupted,
-            $"{problem} ({string.Join("; ", all.Select(static c => $"{c.Url}: {c.State}"))}). To save the data of one "
-            + "member anyway, name only that member in --endpoints, and add --consistency=s");
+            $"{problem} ({string.Join("; ", all.Select(static c => $"{c.Url}: {c.State}"))}){advice}");
     }
 
     // Members that were restored separately can have equal IDs, so their names and URLs are compared too.
@@ -65,32 +67,32 @@ internal static class SnapshotSource
     private static async Task<Candidate> AskAsync(EtcdClientOptions options, string url, CancellationToken late)
     {
         await using EtcdClient client = CtlSession.CreateClient(options with { Endpoints = [url], OnFailure = null });
-        (string state, long revision) = ("", 0);
+        (string state, ResponseHeader? header) = ("", null);
         try
         {
             StatusResponse status = await client.Maintenance.StatusAsync(late);
-            revision = status.Header.Revision;
-            state = $"revision {revision}";
+            header = status.Header;
+            state = $"revision {header.Revision}";
             if (status.IsLearner)
             {
-                return new(url, $"{state}, learner", revision);
+                return new(url, $"{state}, learner", header);
             }
 
             // A linearizable read returns only when this member has caught up with the leader.
             await client.Kv.GetAsync(new RangeRequest { Key = KeyRange.All.Start, CountOnly = true }, late);
             MemberListResponse cluster = await client.Cluster.ListAsync(linearizable: false, late);
-            return new(url, state, revision, cluster, status.Errors.Count);
+            return new(url, state, header, cluster, status.Errors.Count);
         }
         catch (RpcException e)
         {
-            return new(url, (state.Length > 0 ? $"{state}, " : "") + ErrorText.Of(e), revision);
+            return new(url, (state.Length > 0 ? $"{state}, " : "") + ErrorText.Of(e), header);
         }
         catch (OperationCanceledException)
         {
-            return new(url, "no response in time", revision);
+            return new(url, "no response in time", header);
         }
     }
 
     private sealed record Candidate(
-        string Url, string State, long Revision, MemberListResponse? Cluster = null, int Errors = 0);
+        string Url, string State, ResponseHeader? Header, MemberListResponse? Cluster = null, int Errors = 0);
 }

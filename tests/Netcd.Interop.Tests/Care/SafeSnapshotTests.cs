@@ -11,7 +11,7 @@ public sealed class SafeSnapshotTests : IDisposable
     public void Dispose() => _files.Dispose();
 
     [ExtendedFact]
-    public async Task Save_keeps_a_newer_file_and_fails_at_a_member_that_may_be_outdated()
+    public async Task Save_keeps_a_newer_file_and_warns_at_a_member_that_may_be_outdated()
     {
         await using EtcdProcess server = await EtcdProcess.StartAsync(NetcdServer.Path);
         await using EtcdProcess empty = await EtcdProcess.StartAsync(NetcdServer.Path);
@@ -29,9 +29,30 @@ public sealed class SafeSnapshotTests : IDisposable
         // A second voter that never starts costs the quorum.
         Ctl(server, "member", "add", "b", $"--peer-urls=http://127.0.0.1:{FreePorts.Take(1)[0]}");
         CommandResult stale = OwnCtl.RunHere(["snapshot", "save", _files["stale"]], null, server.Endpoint, "3");
-        Assert.Equal((5, 3), (stale.ExitCode, RevisionOf(_files["stale"])));
-        Assert.Contains("--consistency=s", stale.StderrText);
-        Assert.Equal(0, Ctl(server, "snapshot", "save", "--consistency=s", _files["stale"]).ExitCode);
+        Assert.Equal((0, 3), (stale.ExitCode, RevisionOf(_files["stale"])));
+        Assert.Contains("may be outdated", stale.StderrText);
+        CommandResult accepted = Ctl(server, "snapshot", "save", "--consistency=s", _files["stale"]);
+        Assert.Equal((0, false), (accepted.ExitCode, accepted.StderrText.Contains("outdated")));
+    }
+
+    [ExtendedFact]
+    public async Task Save_at_a_cut_off_member_fails_only_while_another_one_shows_that_it_is_ahead()
+    {
+        await using ProcessCluster cluster = await ProcessCluster.StartAsync(
+            new ClusterOptions { Kinds = [.. Enumerable.Repeat(NetcdServer.Tools, 3)], HasRelays = true });
+        await cluster.HealthyAsync();
+        ClusterMember leader = await cluster.LeaderAsync();
+        ClusterMember cutOff = cluster.Members.First(member => member != leader);
+        cluster.Network.Isolate(cutOff.Name);
+        Assert.Equal(0, Ctl(leader.Process, "put", "k", "v").ExitCode);
+
+        CommandResult behind = Save();
+        await Task.WhenAll(cluster.Members.Where(m => m != cutOff).Select(static m => m.Process.KillAsync()));
+
+        Assert.Equal((5, true), (behind.ExitCode, behind.StderrText.Contains("has a higher revision")));
+        Assert.Equal(0, Save().ExitCode);
+
+        CommandResult Save() => OwnCtl.RunHere(["snapshot", "save", _files["db"]], null, cutOff.Process.Endpoint, "3");
     }
 
     [ExtendedFact]
