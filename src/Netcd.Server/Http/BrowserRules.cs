@@ -24,15 +24,21 @@ internal sealed class BrowserRules(EtcdOptions options)
     /// A GET to the page's own host has no origin, but a page cannot remove <c>Accept-Language</c>. Node's
     /// <c>fetch</c> sends that too, together with <c>Sec-Fetch-Mode</c>, which browsers withhold from plain HTTP
     /// outside localhost. Headless Chromium sends no language, but a page cannot change its user agent. Only the
-    /// engine's name counts there, because PowerShell calls itself Mozilla.
+    /// engine's name counts there, because PowerShell calls itself Mozilla. Deno sends the language without
+    /// <c>Connection</c>, which a page cannot remove. WebSocket libraries send an origin, but a page cannot set any
+    /// header of that handshake, so there the user agent tells the truth.
     /// </remarks>
     public static bool IsFromBrowser(HttpExchange exchange)
     {
         IHeaderDictionary headers = exchange.RequestHeaders;
-        return headers.Origin.Count > 0
-            || headers.UserAgent.ToString().Contains("AppleWebKit/", StringComparison.Ordinal)
-            || (headers.AcceptLanguage is { Count: > 0 } language
-                && !(language == "*" && headers.ContainsKey("Sec-Fetch-Mode")));
+        string agent = headers.UserAgent.ToString();
+        bool isWebSocketLibrary =
+            headers.SecWebSocketKey.Count > 0 && !agent.StartsWith("Mozilla/", StringComparison.Ordinal);
+        bool isFetchOfProgram = headers.AcceptLanguage == "*" && (headers.ContainsKey("Sec-Fetch-Mode")
+            || (agent.StartsWith("Deno/", StringComparison.Ordinal) && headers.Connection.Count == 0));
+        return (headers.Origin.Count > 0 && !isWebSocketLibrary)
+            || agent.Contains("AppleWebKit/", StringComparison.Ordinal)
+            || (headers.AcceptLanguage.Count > 0 && !isFetchOfProgram);
     }
 
     /// <summary>Returns whether a page was loaded from the address that it now calls.</summary>

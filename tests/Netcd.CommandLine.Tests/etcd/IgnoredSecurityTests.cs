@@ -9,14 +9,18 @@ public sealed class IgnoredSecurityTests
     private const string Warning = "an ignored setting asks for security";
     private const string Advertise = "--advertise-client-urls=https://127.0.0.1:1 ";
     private const string Https = Advertise + "--listen-client-urls=https://127.0.0.1:1 ";
-    private const string PeerHttps = "--listen-peer-urls=https://127.0.0.1:2 ";
+    private const string PeerHttps = "--listen-peer-urls=https://0.0.0.0:2 ";
     private const string Ca = "--client-cert-auth --trusted-ca-file=ca ";
+    private const string PeerCa = "--peer-client-cert-auth --peer-trusted-ca-file=ca ";
     private const string HttpsKey = "listen-client-urls: https://127.0.0.1:1\n";
 
     [Theory]
     [InlineData(Ca, "use https URLs, or remove --client-cert-auth")]
     [InlineData("--trusted-ca-file=ca", "use https URLs, or remove --trusted-ca-file")]
-    [InlineData("--peer-client-cert-auth --peer-trusted-ca-file=ca", "no URL in --listen-peer-urls uses TLS")]
+    [InlineData(PeerCa + "--listen-peer-urls=http://0.0.0.0:2", "no URL in --listen-peer-urls uses TLS")]
+    [InlineData(PeerCa + "--listen-peer-urls=http://localhost:2,http://10.0.0.1:2", "Move a running cluster to TLS")]
+    [InlineData(PeerCa, null)]
+    [InlineData(PeerCa + "--listen-peer-urls=http://127.0.0.2:2,http://[::1]:2", null)]
     [InlineData("--proxy=on --listen-client-urls=http://127.0.0.1:1 " + Ca, "use https URLs")]
     [InlineData(
         Ca + Advertise + "--listen-client-urls=http://0.0.0.0:1 --listen-metrics-urls=https://0.0.0.0:3",

@@ -25,6 +25,10 @@ internal sealed class LoadBalancer : IAsyncDisposable
     public static Task<LoadBalancer> StartHAProxyAsync(Func<int, string> settings) =>
         StartAsync(Front.HAProxy, (port, _) => settings(port));
 
+    /// <summary>Starts nginx with the content of its http block for a port, and waits until it accepts connections.</summary>
+    public static Task<LoadBalancer> StartNginxAsync(Func<int, string> http) =>
+        StartAsync(Front.Nginx, (port, folder) => NginxSettings(folder, http(port)));
+
     private static async Task<LoadBalancer> StartAsync(Front front, Func<int, string, string> configure)
     {
         var folder = new TempFolder();
@@ -79,7 +83,7 @@ internal sealed class LoadBalancer : IAsyncDisposable
 
         """;
 
-    private static string ForNginx(int port, IReadOnlyList<string> members, string folder) => $$"""
+    private static string NginxSettings(string folder, string http) => $$"""
         daemon off;
         worker_processes 1;
         pid {{folder}}/pid;
@@ -91,6 +95,12 @@ internal sealed class LoadBalancer : IAsyncDisposable
           fastcgi_temp_path {{folder}}/fastcgi;
           uwsgi_temp_path {{folder}}/uwsgi;
           scgi_temp_path {{folder}}/scgi;
+        {{http}}
+        }
+
+        """;
+
+    private static string ForNginx(int port, IReadOnlyList<string> members, string folder) => NginxSettings(folder, $$"""
           upstream members {
         {{string.Join('\n', members.Select(static m => $"    server {m} fail_timeout=1s;"))}}
             keepalive 16;
@@ -107,7 +117,5 @@ internal sealed class LoadBalancer : IAsyncDisposable
               grpc_send_timeout 3s;
             }
           }
-        }
-
-        """;
+        """);
 }

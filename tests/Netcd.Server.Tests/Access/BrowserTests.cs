@@ -7,6 +7,8 @@ namespace Netcd.Server.Tests.Access;
 public sealed class BrowserTests
 {
     private const string Key = """{"key":"aw=="}""";
+    private const string Deno = "User-Agent: Deno/2.8.0";
+    private const string Handshake = "Sec-WebSocket-Key: c2l4dGVlbiBsZXR0ZXJzIQ==";
     private const string Language = "Accept-Language: en-US,en;q=0.9";
 
     [Fact]
@@ -27,6 +29,12 @@ public sealed class BrowserTests
         await RefusedAsync(421, "--host-whitelist", "GET", "/v2/keys", Renamed, "Accept-Language: *");
         await RefusedAsync(421, "--host-whitelist", "GET", "/v2/keys", Renamed, "Accept-Language: ");
         await RefusedAsync(421, "--host-whitelist", "GET", "/v2/keys", Renamed, "User-Agent: AppleWebKit/537.36");
+        await RefusedAsync(
+            421, "--host-whitelist", "GET", "/v2/keys", Renamed, "Accept-Language: *", Deno, "Connection: keep-alive");
+        await RefusedAsync(
+            421, "--host-whitelist", "GET", "/v3/watch", Renamed, "Origin: http://other.example:2379", Handshake,
+            "User-Agent: Mozilla/5.0 Gecko/20100101 Firefox/140.0");
+        await RefusedAsync(403, "--cors", "GET", "/v3/watch", "Origin: http://other.example", Handshake);
         await RefusedAsync(403, "client URL", "GET", server.PeerUrl() + "/members", Renamed, Language);
         await RefusedAsync(403, "client URL", "POST", server.PeerUrl() + "/leases", "Origin: https://other.example");
         Assert.Equal(1, server.Member.Header.Revision);
@@ -50,6 +58,8 @@ public sealed class BrowserTests
         [
             ["Host: etcd.internal:2379", "User-Agent: Mozilla/5.0 (Windows NT 10.0) PowerShell/7.4.0"],
             ["Host: etcd.internal:2379", "Accept-Language: *", "Sec-Fetch-Mode: cors"],
+            ["Host: etcd.internal:2379", "Accept-Language: *", Deno],
+            ["Host: etcd.internal:2379", "Origin: http://etcd.internal:2379", Handshake],
             .. ((string[])["localhost:8080", "10.0.0.1:2379", "[::1]:2379", "A.example", Environment.MachineName])
                 .Select(static host => new[] { "Host: " + host, "Origin: http://" + host, Language }),
         ];

@@ -26,10 +26,11 @@ internal static class SecurityCheck
         EtcdUrl[] ports = clients.All(IsLocal) ? [.. clients, .. urls.ListenMetrics, .. urls.ListenConsole] : clients;
 
         // A CA also verifies the servers that are dialed. A v2 proxy needs it for that, and so does a member with a
-        // plain peer URL while the others move to TLS. A proxy has no peer port.
+        // plain peer URL while the others move to TLS. A proxy has no peer port, and a local one lets nobody in.
         bool isProxy = options.V2.ProxyMode != "off";
+        bool hasPeerPort = !isProxy && !urls.ListenPeer.All(IsLocal);
         return Error("client", tls.Client, ports, usesCaToDial: isProxy)
-            ?? Error("peer", tls.Peer, isProxy ? [] : urls.ListenPeer, usesCaToDial: true)
+            ?? Error("peer", tls.Peer, hasPeerPort ? urls.ListenPeer : [], usesCaToDial: true)
             ?? "";
     }
 
@@ -46,7 +47,8 @@ internal static class SecurityCheck
         return flag is null || urls.Count == 0 ? null
             : !urls.Any(static url => url.IsSecure)
                 ? $"{flag} has no effect, because no URL in --listen-{port}-urls uses TLS, so callers need no "
-                  + $"certificate; use https URLs, or remove {flag} to keep the port open"
+                  + $"certificate; use https URLs, or remove {flag} to keep the port open. For a running cluster, "
+                  + "follow \"Move a running cluster to TLS\" in docs/guides/security.md"
             : tls.TrustedCaFile.Length > 0 ? null
             : tls.ClientCertAuth
                 ? $"{flag} without {ca} would accept the certificates of every public CA; set {ca} to your own CA"
