@@ -39,6 +39,15 @@ internal sealed class FlagSettings
     /// <summary>Whether a name of etcd 0.x was used.</summary>
     public bool IsClassic => _byName.Values.Any(static s => s.Spec.ReplacedBy.Length > 0);
 
+    /// <summary>Forgets the settings of etcd 0.x that are empty, which meant that they were not set.</summary>
+    public void RemoveEmptyClassic()
+    {
+        foreach (FlagSetting empty in All.Where(static s => s is { Spec.ReplacedBy: not "", Value.Text: "" }).ToArray())
+        {
+            _byName.Remove(empty.Spec.Name);
+        }
+    }
+
     /// <summary>The setting of a flag or of an alias of it, null for none.</summary>
     public FlagSetting? Find(string name)
     {

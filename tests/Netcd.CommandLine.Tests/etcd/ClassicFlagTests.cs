@@ -63,6 +63,27 @@ public sealed class ClassicFlagTests
         Assert.Equal(refusal, Start.With(arguments).Refusal);
 
     [Fact]
+    public void An_empty_value_means_that_a_setting_is_not_set()
+    {
+        using var folder = new TestSupport.TempFolder();
+        string[] names =
+        [
+            .. Flags.FlagTable.All.Where(static flag => flag is { ReplacedBy: not "", Kind: Flags.FlagKind.String })
+                .Select(static flag => flag.Name),
+        ];
+        string[] keys = [.. names, "name", "data_dir", "cert_file", "key_file", "discovery", "cors"];
+        File.WriteAllLines(folder["file"], keys.Select(static key => $"{key.Replace('-', '_')} = \"\""));
+        string[][] forms = [["-config", folder["file"]], .. names.Select(static name => new[] { $"-{name}=" })];
+
+        Assert.All(forms, static arguments =>
+        {
+            EtcdOptions options = Start.With(arguments).Options;
+            Assert.Equal("http://127.0.0.1:4001", Assert.Single(options.Urls.AdvertiseClient).Text);
+            Assert.Equal((Environment.MachineName, false), (options.Name, options.Tls.Client.ClientCertAuth));
+        });
+    }
+
+    [Fact]
     public void A_flag_beats_a_variable_and_a_variable_beats_the_file()
     {
         string path = Path.GetTempFileName();

@@ -13,6 +13,7 @@ internal static class ClassicConfigFile
     /// <returns>What is wrong; empty for nothing.</returns>
     public static string Apply(FlagSettings settings, ILog log)
     {
+        settings.RemoveEmptyClassic();
         string given = settings.Find("config")?.Value.Text ?? "";
         string path = given.Length > 0 && given != "true" ? given : DefaultPath;
         if (path == DefaultPath && !File.Exists(path))
@@ -46,7 +47,7 @@ internal static class ClassicConfigFile
                 continue;
             }
 
-            if (settings.Find(spec.Target) is not null)
+            if (value.Length == 0 || settings.Find(spec.Target) is not null)
             {
                 continue;
             }
