@@ -57,7 +57,8 @@ CONTROL
 echo /etc/etcd/etcd.conf.yml >"$work/DEBIAN/conffiles"
 {
   printf '#!/bin/sh\nset -e\n[ "$1" = configure ] || exit 0\nbefore=$2\n'
-  cat "$scripts/policy.sh" "$scripts/former-deb.sh" "$scripts/takeover.sh" "$scripts/installed.sh"
+  cat "$scripts/policy.sh" "$scripts/former-deb.sh" "$scripts/takeover.sh" "$scripts/check.sh" \
+    "$scripts/installed.sh"
 } >"$work/DEBIAN/postinst"
 {
   printf '#!/bin/sh\nset -e\n[ "$1" = remove ] || exit 0\n'

@@ -36,7 +36,7 @@ chmod -R u=rwX,go=rX %{buildroot}
 /usr/share/zsh/site-functions/*
 %post
 before=\$([ "\$1" = 1 ] || echo before)
-$(sed 's/%/%%/g' "$scripts/policy.sh" "$scripts/takeover.sh" "$scripts/installed.sh")
+$(sed 's/%/%%/g' "$scripts/policy.sh" "$scripts/takeover.sh" "$scripts/check.sh" "$scripts/installed.sh")
 %preun
 [ "\$1" = 0 ] || exit 0
 $(cat "$scripts/policy.sh" "$scripts/removed.sh")

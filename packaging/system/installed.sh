@@ -10,7 +10,7 @@ if [ -d /run/systemd/system ]; then
   systemctl daemon-reload
   # These do not wait, because a member may need the other members to become ready.
   if [ -n "$before" ]; then
-    ! is_allowed restart || systemctl --no-block try-restart etcd.service
+    ! is_allowed restart || restart_checked || exit 1
   elif [ -z "$refused" ] && systemctl --quiet is-enabled etcd.service 2>/dev/null; then
     ! is_allowed start || systemctl --no-block start etcd.service
   elif [ -z "$refused" ]; then

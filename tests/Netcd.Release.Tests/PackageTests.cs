@@ -52,6 +52,13 @@ public sealed class PackageTests(ReleaseFiles release)
         Assert.Equal("etcd\n", machine.Run($"ps -o user= -p {before}"));
         Assert.Contains($"version=\"{ReleaseFiles.Version}\"}} 1", machine.Run("curl -s localhost:2379/metrics | grep netcd_build_info{"), StringComparison.Ordinal);
 
+        // rpm reports a failed script, but its exit status depends on its version.
+        machine.Run("echo 'client-transport-security: {client-cert-auth: true}' >> /etc/etcd/etcd.conf.yml");
+        string refusal = machine.Run($"({upgrade}\n) 2>&1 || true");
+        Assert.Matches("(?s)client-cert-auth has no effect.*keeps running.*(status 1|code 1)", refusal);
+        Assert.Equal(before, machine.Run("etcdctl put still running >/dev/null; systemctl show -P MainPID etcd").Trim());
+
+        machine.Run("sed -i '$d' /etc/etcd/etcd.conf.yml; rm -rf /tmp/next");
         machine.Run("echo 'log-level: warn' >> /etc/etcd/etcd.conf.yml");
         machine.Run(upgrade);
         machine.Run($"until [ $(systemctl show -P MainPID etcd) != {before} ] && etcdctl endpoint health 2>/dev/null; do :; done; grep log-level: /etc/etcd/etcd.conf.yml");
