@@ -19,6 +19,7 @@
 #   failover   compares what real clients and API servers see in each outage on netcd and on etcd, and combines each
 #              fault of one member with our clients and both proxies (needs root)
 #   drills     causes mishaps in real clusters, and recovers by following the advice that netcd prints
+#   operations  runs 100 fresh sequences of correct operations, such as migrations and restores, on real processes
 #   upgrade    upgrades a cluster from the previous release under load, and takes it back (needs the git history)
 #   chart      takes the Helm chart through its life under load, with a real API server and simulated pods (needs root)
 #   space      writes 20 times the quota through a real API server, with a member down for a while (needs root)
@@ -135,6 +136,11 @@ soak_drills() {
     run_extended_tests tests/Netcd.Interop.Tests --filter DrillTests
 }
 
+soak_operations() {
+  prepare_programs && use_built_servers &&
+    tests/operations/sequences.py artifacts/netcd "$NETCD_REAL_ETCD"/{3.4.23,3.5.30}
+}
+
 soak_upgrade() {
   locked install_debian_packages && locked publish_if_outdated && CURRENT=artifacts/netcd scripts/test-upgrade.sh
 }
@@ -203,6 +209,7 @@ size_of() {
       awk '/^found / { found++; runs = "" } /^[0-9]+ runs, / { runs = "; netcd: " $0 }
         END { if (found) print found " bugs found in etcd" runs }'
       ;;
+    operations) sed -n 's/^operations: //p' ;;
     workloads) sed -nE 's/^Workloads: ([0-9]+)/\1 workloads/p' ;;
     clusters | locks | failover | drills | tenants)
       awk '/^(Passed|Failed|Skipped)! / { failed += $4; passed += $6; skipped += $8 }
@@ -216,7 +223,7 @@ size_of() {
 stages=("$@")
 (($# > 0)) ||
   stages=(seeds planted threads processes calibrate workloads clusters locks failover drills upgrade chart space undo
-    replay tenants certificates)
+    operations replay tenants certificates)
 for stage in "${stages[@]}"; do
   if ! declare -F "soak_$stage" >/dev/null; then
     sed -n '2,/^set /s/^# \?//p' scripts/soak.sh >&2

@@ -13,4 +13,12 @@ public sealed class GuardSeedsTests
 
         Assert.True(status == 0, report.ToString());
     }
+
+    [Fact]
+    public void No_guard_objects_to_an_operator_who_makes_no_mistake()
+    {
+        var report = new StringWriter();
+
+        Assert.True(CommandLine.Run(["--profile", "operator", "--seeds", "1..20"], report) == 0, report.ToString());
+    }
 }

@@ -352,6 +352,17 @@ BUGS = [
         (CORE + "Replication/Snapshots/SnapshotTaker.cs", "if (!mayTake)", "if (!mayTake && !$BUG)")]),
 ]
 
+# Guards that stop more than harm.
+BUGS += [
+    ("digest-counts-duplicates", "a repeated grant counts as a difference between members", "operator", [
+        (CORE + "State/Auth/AccessDigest.cs", "ulong name = Hash(role.Name.Span, 3);",
+         "ulong name = Hash(role.Name.Span, 3 + ($BUG ? (ulong)role.KeyPermission.Count : 0));")]),
+    ("force-refused-beside-any-peer", "a second forced start is refused although nothing can split", "operator", [
+        (CORE + "Bootstrap/RestartCheck.cs", "&& OthersAreQuorum,", "&& ($BUG ? HasPeers : OthersAreQuorum),")]),
+    ("unused-member-counts", "a member that never had keys prevents a bootstrap", "operator", [
+        (CORE + "Bootstrap/NearbyData.cs", "&& !isUnused(each)", "&& ($BUG || !isUnused(each))")]),
+]
+
 # Each start guard that protects data. Those with a check of their own are taken out of the table.
 CHECKED_GUARDS = """
     takeover-with-force removed-with-wal-dir damaged-markers database-without-wal lost-id misplaced-data damaged-wal

@@ -193,10 +193,16 @@ internal sealed class ClusterSlips(StoryCluster story)
         return members[0];
     }
 
-    // The old member has the longer log, which Raft would merge with the new one.
+    // The old member has the longer log and the higher term, with which it would overwrite the new cluster's log.
     private SimMachine BootstrapAgain()
     {
         SimMachine[] members = story.Form(3);
+        for (int restarts = 0; restarts < 3; restarts++)
+        {
+            story.Stop(members);
+            story.Serve(members);
+        }
+
         story.Write(members[0]);
         story.Stop(members);
         story.Excuse();

@@ -27,6 +27,11 @@ internal static class Slips
         bool hasObjected = story.Wait(() => cluster.Objections.Contains((victim, guard)), seconds);
         story.Pass(1);
         story.CheckWrites();
+        if (Silent.Contains(guard))
+        {
+            cluster.Machines.Where(machine => machine != victim).ToList().ForEach(story.Write);
+        }
+
         if (!hasObjected && !Silent.Contains(guard))
         {
             string[] others = [.. cluster.Objections.Select(static each => each.Guard).Distinct()];
