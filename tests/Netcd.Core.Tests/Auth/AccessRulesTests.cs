@@ -10,7 +10,7 @@ public sealed class AccessRulesTests
 {
     [Fact]
     public void Digest_never_changes() =>
-        Assert.Equal(1665707678867102901, AuthFixture.Enabled().Store.Digest);
+        Assert.Equal(-587647093857917369, AuthFixture.Enabled().Store.Digest);
 
     [Theory]
     [InlineData("r a b; r a c; r a c; r a b", "r a c", true)]

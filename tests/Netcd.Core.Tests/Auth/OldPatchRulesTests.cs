@@ -11,10 +11,10 @@ namespace Netcd.Core.Tests.Auth;
 public sealed class OldPatchRulesTests
 {
     [Theory]
-    [InlineData(23L, EtcdError.None)]
-    [InlineData(25L, EtcdError.InvalidAuthManagement)]
-    [InlineData(null, EtcdError.InvalidAuthManagement)]
-    public void A_reversed_range_is_stored_where_etcd_stores_it(long? patch, EtcdError expected)
+    [InlineData(23L, false)]
+    [InlineData(25L, true)]
+    [InlineData(null, true)]
+    public void A_reversed_range_is_stored_where_etcd_stores_it(long? patch, bool isRefused)
     {
         var fixture = AuthFixture.Enabled();
         var applier = new AuthApplier(fixture.Store, fixture.Lessor, fixture.Backend) { Etcd34Patch = () => patch };
@@ -23,15 +23,15 @@ public sealed class OldPatchRulesTests
         byte[] entry = InternalRequestWriter.Encode(InternalRequestKind.AuthRoleGrantPermission, body, 1, "root"u8, 1);
         Assert.True(InternalRequestView.TryParse(entry, out InternalRequestView request));
 
-        Assert.Equal(expected, applier.Apply(request, 1, 1).Error);
+        Assert.Equal(isRefused ? EtcdError.InvalidAuthManagement : EtcdError.None, applier.Apply(request, 1, 1).Error);
         Assert.False(fixture.View.Find("alice")!.Readable.Contains(new("z"u8, [])));
     }
 
     [Theory]
-    [InlineData(23L, EtcdError.AuthOldRevision)]
-    [InlineData(27L, EtcdError.None)]
-    [InlineData(null, EtcdError.None)]
-    public void A_revocation_by_root_loses_to_a_change_of_roles_where_it_does_on_etcd(long? patch, EtcdError expected)
+    [InlineData(23L, true)]
+    [InlineData(27L, false)]
+    [InlineData(null, false)]
+    public void A_revocation_by_root_loses_to_a_change_of_roles_where_it_does_on_etcd(long? patch, bool isRefused)
     {
         var fixture = AuthFixture.Enabled();
         var applier = new AuthApplier(fixture.Store, fixture.Lessor, fixture.Backend) { Etcd34Patch = () => patch };
@@ -41,6 +41,6 @@ public sealed class OldPatchRulesTests
         byte[] entry = InternalRequestWriter.Encode(InternalRequestKind.LeaseRevoke, body, 1, "root"u8, 1);
         Assert.True(InternalRequestView.TryParse(entry, out InternalRequestView request));
 
-        Assert.Equal(expected, applier.Check(request, isWaiting: false));
+        Assert.Equal(isRefused ? EtcdError.AuthOldRevision : EtcdError.None, applier.Check(request, isWaiting: false));
     }
 }

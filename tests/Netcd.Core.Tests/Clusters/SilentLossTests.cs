@@ -66,11 +66,29 @@ public sealed class SilentLossTests
     }
 
     [Fact]
-    public void A_forgotten_force_new_cluster_is_refused_once_members_were_added()
+    public void A_forgotten_force_new_cluster_is_refused_once_the_others_are_a_quorum()
     {
         _cluster = new TestCluster(1, 1, static o => o with { ForceNewCluster = true }).Start();
         Restart();
-        MemberChanges.Add(_cluster, 0, "http://new:2380", isLearner: true);
+        foreach (bool isLearner in (bool[])[true, false])
+        {
+            MemberChanges.Add(_cluster, 0, $"http://learner-{isLearner}:2380", isLearner);
+            Restart();
+            Assert.Single(First.Member!.Membership.View.Members);
+        }
+
+        foreach (string name in (string[])["second", "third"])
+        {
+            TestMember added = _cluster.Add(name, o => o with
+            {
+                IsNewCluster = false,
+                InitialCluster = string.Join(',', _cluster.Members.Select(static m => $"{m.Options.Name}={m.Url}")
+                    .Append($"{name}={o.PeerUrls[0]}")),
+            });
+            Assert.Equal(EtcdError.None, MemberChanges.Add(_cluster, 0, added.Url, isLearner: false));
+            added.Start();
+            _cluster.Run(() => added.IsAnnounced);
+        }
 
         First.Stop();
         First.Start();
@@ -79,7 +97,7 @@ public sealed class SilentLossTests
 
         First.Options = First.Options with { ForceNewCluster = false };
         _cluster.Start();
-        Assert.Equal(2, First.Member!.Membership.View.Members.Length);
+        Assert.Equal(3, First.Member!.Membership.View.Members.Length);
         First.Options = First.Options with { ForceNewCluster = true };
         Restart();
         Assert.Single(First.Member!.Membership.View.Members);
