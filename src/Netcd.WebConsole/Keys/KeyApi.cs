@@ -63,7 +63,13 @@ internal sealed class KeyApi(Viewer viewer)
             await RequireRestorableAsync(ByteString.CopyFrom(key), lease, cancellation);
         }
 
-        RequestOp put = Operation.Put(key, request.Value ?? [], lease);
+        // Naming a lease needs the permission to write all of its keys, but leaving it as it is does not.
+        var read = new RangeRequest { Key = ByteString.CopyFrom(key) };
+        bool keepsLease = lease != 0 && request.IfRevision > 0
+            && (await _kv.GetAsync(read, cancellation)).Kvs is [var current]
+            && current.Lease == lease;
+        RequestOp put = Operation.Put(key, request.Value ?? [], keepsLease ? 0 : lease);
+        put.RequestPut.IgnoreLease = keepsLease;
         TxnResponse answer = await If(key, request.IfRevision).Then(put).CommitAsync(cancellation);
         return answer.Succeeded ? answer.Header.Revision : null;
     }

@@ -21,7 +21,12 @@ internal sealed class AccessLookup(EtcdClient client, string? user, IMemberInsig
     private volatile Known? _latest;
 
     /// <summary>Returns the user's access. This also works without a quorum.</summary>
-    public async Task<KeyAccess> ReadAsync(CancellationToken cancellation)
+    public Task<KeyAccess> ReadAsync(CancellationToken cancellation) => ReadAsync(mayReuse: true, cancellation);
+
+    /// <summary>Returns the user's access, including changes that were made a moment ago.</summary>
+    public Task<KeyAccess> ReadAgainAsync(CancellationToken cancellation) => ReadAsync(mayReuse: false, cancellation);
+
+    private async Task<KeyAccess> ReadAsync(bool mayReuse, CancellationToken cancellation)
     {
         if (insight is not null && (!insight.AsksForUsers || user is null))
         {
@@ -29,7 +34,7 @@ internal sealed class AccessLookup(EtcdClient client, string? user, IMemberInsig
         }
 
         Known? latest = _latest;
-        if (latest is null || client.Options.Clock.GetElapsedTime(latest.At) > Lifetime)
+        if (latest is null || !mayReuse || client.Options.Clock.GetElapsedTime(latest.At) > Lifetime)
         {
             KeyAccess access = await FindAsync(latest?.Access, cancellation);
             _latest = latest = new Known(access, client.Options.Clock.GetTimestamp());

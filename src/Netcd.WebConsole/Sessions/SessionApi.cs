@@ -11,7 +11,7 @@ internal static class SessionApi
     /// <summary>Returns the description. This also works while the cluster is down.</summary>
     public static async Task<SessionAnswer> DescribeAsync(Viewer viewer, ConsoleSettings settings, CancellationToken cancellation)
     {
-        KeyAccess access = await viewer.Access.ReadAsync(cancellation);
+        KeyAccess access = await viewer.Access.ReadAgainAsync(cancellation);
         var server = new ServerAnswer(settings.Version, settings.Netcd, settings.ClusterId);
         if (server.Version.Length == 0 && !access.NeedsLogin)
         {

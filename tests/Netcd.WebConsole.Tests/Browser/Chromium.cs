@@ -21,6 +21,9 @@ public sealed class Chromium : IAsyncLifetime
             .Select(folder => Path.Combine(folder, name)))
         .FirstOrDefault(File.Exists);
 
+    /// <summary>Whether Back returns to the page in memory, as it does for users. Playwright disables that.</summary>
+    internal bool HasBackForwardCache { get; init; }
+
     /// <inheritdoc/>
     public async Task InitializeAsync()
     {
@@ -28,7 +31,12 @@ public sealed class Chromium : IAsyncLifetime
 
         // Root cannot use the sandbox, and emulating a GPU is slower than drawing without one.
         string[] arguments = ["--no-sandbox", "--disable-gpu"];
-        _browser = await _playwright.Chromium.LaunchAsync(new() { ExecutablePath = Program, Args = arguments });
+        _browser = await _playwright.Chromium.LaunchAsync(new()
+        {
+            ExecutablePath = Program,
+            Args = HasBackForwardCache ? [.. arguments, "--enable-bfcache"] : arguments,
+            IgnoreDefaultArgs = HasBackForwardCache ? ["--disable-back-forward-cache"] : null,
+        });
         Assertions.SetDefaultExpectTimeout(Patience);
     }
 
@@ -40,9 +48,19 @@ public sealed class Chromium : IAsyncLifetime
     }
 
     /// <summary>A window of its own, which fails the test when the page has an error.</summary>
-    internal async Task<ConsolePage> OpenAsync(string url, int width = 1280, ColorScheme colours = ColorScheme.Light)
+    internal async Task<ConsolePage> OpenAsync(
+        string url, int width = 1280, ColorScheme colours = ColorScheme.Light, ClientCertificate? certificate = null)
     {
-        IBrowserContext context = await _browser!.NewContextAsync(new() { BaseURL = url, ViewportSize = new() { Width = width, Height = 800 }, ColorScheme = colours });
+        IBrowserContext context = await _browser!.NewContextAsync(new()
+        {
+            BaseURL = url,
+            ViewportSize = new() { Width = width, Height = 800 },
+            ColorScheme = colours,
+            ClientCertificates = certificate is null ? null : [certificate],
+
+            // The browser does not know the CA of a test.
+            IgnoreHTTPSErrors = url.StartsWith("https:", StringComparison.Ordinal),
+        });
         context.SetDefaultTimeout(Patience);
 
         // Some errors, such as those of a ResizeObserver, reach only the window's own event.

@@ -46,6 +46,8 @@ internal sealed class ConsolePage : IAsyncDisposable
 
     public ILocator Button(string name) => Page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true });
 
+    public ILocator Link(string name) => Page.GetByRole(AriaRole.Link, new() { Name = name, Exact = true });
+
     public ILocator Item(string name) => Page.GetByRole(AriaRole.Treeitem, new() { Name = name });
 
     public ILocator Text(string text) => Page.GetByText(text);

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Netcd.Client;
+using Netcd.Processes;
 using Netcd.Protocol.Rpc;
 using Netcd.Testing;
 using Netcd.TestSupport;
@@ -59,6 +60,24 @@ public sealed class FaultPageTests(Chromium browser) : IAsyncLifetime
         await Task.WhenAll(
             tree.PollUntilAsync(tree.Text("Local data."), isShown: false),
             search.PollUntilAsync(search.Text("Local data."), isShown: false));
+    }
+
+    [ExtendedFact]
+    public async Task The_header_reports_a_lost_quorum_at_the_next_poll()
+    {
+        await using ConsolePage console = await browser.OpenAsync(_etcd.Members[0].Url!);
+        DateTime start = DateTime.Now;
+        await console.Page.Clock.SetFixedTimeAsync(start);
+        await console.GoAsync("/keys");
+        await Expect(console.Page.Locator(".pulse")).ToHaveTextAsync("healthy");
+
+        await Task.WhenAll(_etcd.Members[1].KillAsync(), _etcd.Members[2].KillAsync());
+        await Poll.UntilAsync("the member to notice", TimeSpan.FromSeconds(60), async () =>
+            (await (await console.Page.APIRequest.GetAsync("/console/api/overview")).TextAsync())
+            .Contains("Quorum lost"));
+        await console.Page.Clock.SetFixedTimeAsync(start.AddSeconds(5));
+
+        await Expect(console.Page.Locator(".pulse")).ToHaveTextAsync("down");
     }
 
     private async Task<ConsolePage> OpenAsync(string view)

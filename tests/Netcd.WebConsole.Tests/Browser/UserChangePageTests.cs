@@ -134,6 +134,106 @@ public sealed class UserChangePageTests(Chromium browser) : IAsyncLifetime
         await console.PollUntilAsync(console.Button("Sign in"));
     }
 
+    [ExtendedFact]
+    public async Task Back_shows_no_address_that_the_previous_user_left_by_skipping_to_the_content()
+    {
+        await using ConsolePage console = await EditAsAnnAsync(_etcd.Members[0].Url!);
+        await console.Page.GetByLabel("Search keys").FillAsync("secret");
+        await console.Link("Skip to content").PressAsync("Enter");
+        await Expect(console.Page.Locator("#content")).ToBeFocusedAsync();
+        await console.Page.EvaluateAsync("location.hash = 'typed'");
+        await console.Link("Users").ClickAsync();
+        await console.Page.RunAndWaitForResponseAsync(
+            () => console.Button("Sign out ann").ClickAsync(),
+            static response => response.Request.Method == "GET" && response.Url.EndsWith("/api/session"));
+        await console.SignInAsync("bob", "pass");
+
+        for (int step = 0; step < 2; step++)
+        {
+            await console.Page.GoBackAsync();
+            await Expect(console.Item("list")).ToBeVisibleAsync();
+            Assert.DoesNotContain("secret", console.Page.Url + await console.Page.ContentAsync());
+        }
+    }
+
+    [ExtendedTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_page_from_the_back_forward_cache_shows_nothing_after_a_sign_out(bool isSameTab)
+    {
+        var caching = new Chromium { HasBackForwardCache = true };
+        await caching.InitializeAsync();
+        try
+        {
+            await _open.Auth.EnableAsync();
+            await using ConsolePage console = await caching.OpenAsync(_etcd.Members[0].Url!);
+            await console.GoAsync("/keys?key=/secret/plan");
+            await console.SignInAsync("ann", "pass");
+            await Expect(console.Page.Locator("pre")).ToHaveTextAsync("v");
+
+            // This records what the restored page shows before any response or reload can change it.
+            await console.Page.EvaluateAsync("""
+                addEventListener('pageshow', () => localStorage.restored = location.href + document.body.innerText)
+                """);
+            await console.GoAsync("/users");
+            var other = new ConsolePage(await console.Page.Context.NewPageAsync());
+            await other.GoAsync("/users");
+            if (!isSameTab)
+            {
+                await console.Page.GotoAsync("/version");
+            }
+
+            await (isSameTab ? console : other).Button("Sign out ann").ClickAsync();
+            await Expect(other.Headline).ToHaveTextAsync("Sign in");
+            await Expect(console.Page.Locator("body")).ToContainTextAsync(isSameTab ? "Sign in" : "etcdserver");
+            await console.Page.EvaluateAsync(isSameTab ? "history.go(-1)" : "history.go(-2)");
+
+            await other.Page.WaitForFunctionAsync("() => localStorage.restored", null, new() { PollingInterval = 50 });
+            Assert.DoesNotContain("secret", await other.Page.EvaluateAsync<string>("localStorage.restored"));
+        }
+        finally
+        {
+            await caching.DisposeAsync();
+        }
+    }
+
+    [ExtendedFact]
+    public async Task Refresh_applies_changed_permissions()
+    {
+        await _open.PutAsync("/other/note", "v");
+        await _open.Auth.EnableAsync();
+        await using EtcdClient root = _etcd.CreateClient(new() { User = "root", Password = "pass" });
+        await using ConsolePage console = await browser.OpenAsync(_etcd.Members[0].Url!);
+        await console.Page.Clock.SetFixedTimeAsync(DateTime.Now);
+        await console.GoAsync("/keys?key=/team/list");
+        await console.SignInAsync("bob", "pass");
+        await Expect(console.Button("Edit")).ToBeVisibleAsync();
+        await console.Button("Refresh").ClickAsync();
+
+        await root.Auth.RevokePermissionAsync("bob", EtcdKeys.Prefix("/team/"));
+        await root.Auth.GrantPermissionAsync("bob", Permission.Types.Type.Read, EtcdKeys.Prefix("/other/"));
+        await console.Button("Refresh").ClickAsync();
+
+        await Expect(console.Item("other/")).ToBeVisibleAsync();
+        await Expect(console.Item("list")).ToHaveCountAsync(0);
+        await Expect(console.Page.Locator("pre")).ToHaveCountAsync(0);
+        await Expect(console.Button("New key")).ToHaveCountAsync(0);
+    }
+
+    [ExtendedFact]
+    public async Task An_edit_keeps_a_lease_that_has_keys_of_other_users()
+    {
+        long lease = (await _open.Leases.GrantAsync(600)).ID;
+        await _open.CommitAsync(new EtcdTransaction().Put("/secret/plan", "v", lease).Put("/team/list", "v", lease));
+        await using ConsolePage console = await EditAsAnnAsync(_etcd.Members[0].Url!);
+
+        await console.Button("Review the change").ClickAsync();
+        await console.Button("Write").ClickAsync();
+
+        await Expect(console.Page.Locator("pre")).ToHaveTextAsync("unsaved");
+        await Expect(console.Page.Locator(".facts")).ToContainTextAsync($"{lease:x}");
+    }
+
     private static async Task EditAsync(ConsolePage console)
     {
         await console.Item("plan").ClickAsync();

@@ -1,5 +1,5 @@
 import { useEffect, useErrorBoundary } from 'preact/hooks';
-import { lastAnswer, signedOut, silentSince } from './api/client';
+import { lastAnswer, refreshes, signedOut, silentSince } from './api/client';
 import { decide, isUnlocked } from './api/permission';
 import { DeletedView } from './history/deleted';
 import { HistoryView } from './history/history';
@@ -12,7 +12,7 @@ import { Icon, type IconName, Logo } from './parts/icon';
 import { printable } from './parts/name';
 import { Failure, Loading, Toasts } from './parts/notice';
 import { SignIn } from './sign-in';
-import { now, useFeed } from './state/clock';
+import { HEADER, now, useFeed } from './state/clock';
 import { loadOverview, overview, overviewError } from './state/overview';
 import { isCutOff, keyAt, link, place } from './state/route';
 import { isLeaving, loadSession, mayWrite, session, sessionError, signOut } from './state/session';
@@ -27,6 +27,12 @@ const VIEWS: { path: string; title: string; icon: IconName }[] = [
   { path: 'users', title: 'Users', icon: 'user' },
 ];
 
+/** Following the link would add an entry to the tab's history. */
+function skipToContent(event: MouseEvent): void {
+  event.preventDefault();
+  document.getElementById('content')!.focus();
+}
+
 export function App() {
   useEffect(() => void loadSession(), []);
   const { path } = place.value;
@@ -40,7 +46,7 @@ export function App() {
 
   return (
     <>
-      <a class="skip" href="#content">
+      <a class="skip" href="#content" onClick={skipToContent}>
         Skip to content
       </a>
       <Header current={first!} />
@@ -123,7 +129,7 @@ function Header({ current }: { current: string }) {
 /** The state of the cluster, which no view hides. */
 function Pulse() {
   const needsLogin = session.value?.needsLogin === true;
-  useFeed(30_000, loadOverview, [needsLogin, signedOut.value]);
+  useFeed(5_000, loadOverview, [needsLogin, signedOut.value, refreshes.value], HEADER);
   const state = overview.value && (overviewError.value ? 'unknown' : overview.value.state);
   return state && !(needsLogin && state === 'unknown') ? (
     <a class={`pulse ${state}`} href={link('')} title={overview.value!.sentence}>
@@ -163,10 +169,10 @@ function AskUnlock() {
     <Dialog title="Allow changes?" close={close}>
       <p>This tab is read-only. If you allow changes, it can write and delete keys until you lock it again at the top of the page.</p>
       <footer>
-        <button type="button" onClick={close}>
+        <button type="button" autofocus onClick={close}>
           Stay read-only
         </button>
-        <button type="button" class="primary" autofocus onClick={() => respond(true)}>
+        <button type="button" class="primary" onClick={() => respond(true)}>
           Allow changes
         </button>
       </footer>

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import { ApiError, explain } from './api/client';
+import { takeFocus } from './parts/focus';
 import { Failure } from './parts/notice';
 import { isSignOutUnconfirmed, signIn } from './state/session';
 
@@ -31,7 +32,7 @@ export function SignIn() {
         {error && <Failure error={error} />}
         <label>
           User
-          <input name="name" autocomplete="username" autocapitalize="off" spellcheck={false} required autofocus />
+          <input name="name" autocomplete="username" autocapitalize="off" spellcheck={false} required ref={takeFocus} />
         </label>
         <label>
           Password

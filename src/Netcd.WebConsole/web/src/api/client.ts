@@ -26,6 +26,9 @@ export const signedOut = signal(false);
 /** Counts this tab's attempts to change keys, so that views can read them again. */
 export const writes = signal(0);
 
+/** Counts the presses of Refresh, after which every part of the view reads its data again. */
+export const refreshes = signal(0);
+
 const TIMEOUT = 15_000;
 
 type Query = Record<string, string | number | null | undefined>;
@@ -88,7 +91,14 @@ async function change<T>(method: string, name: string, query?: Query, body?: unk
   if (!(await mayChange())) {
     throw new ApiError(403, 'readOnly', 'This tab is read-only, so nothing was changed.', null);
   }
-  return call<T>(method, address(name, query), body).finally(() => writes.value++);
+  try {
+    return await call<T>(method, address(name, query), body);
+  } catch (error) {
+    const { status, code, message, remedy } = explain(error);
+    throw code === 'unavailable' ? new ApiError(status, code, `${message} The change may have been made.`, remedy) : error;
+  } finally {
+    writes.value++;
+  }
 }
 
 export const get = <T>(name: string, query?: Query, signal?: AbortSignal): Promise<T> => call<T>('GET', address(name, query), undefined, signal);

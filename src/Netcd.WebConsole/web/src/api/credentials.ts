@@ -23,7 +23,7 @@ export function replaceProof(): string {
   return value;
 }
 
-const proof = (): string => localStorage.getItem(PROOF) || replaceProof();
+export const proof = (): string => localStorage.getItem(PROOF) || replaceProof();
 
 /** Notifies this browser's other tabs, which share the new sign-in. */
 export const announceSignIn = (): void => localStorage.setItem(SIGN_IN, randomId());

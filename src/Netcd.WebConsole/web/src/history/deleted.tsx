@@ -1,11 +1,11 @@
 import { useState } from 'preact/hooks';
-import { textOf, fromBase64, textToBase64, sizeOf } from '../api/bytes';
+import { textToBase64, sizeOf } from '../api/bytes';
 import { ApiError, explain, get, keyed } from '../api/client';
 import type { Deleted } from '../api/types';
 import { WriteDialog } from '../keys/write';
 import { bytes, count, plural, time } from '../parts/format';
 import { Icon } from '../parts/icon';
-import { KeyName } from '../parts/name';
+import { KeyName, typed } from '../parts/name';
 import { Empty, Failure, Loading } from '../parts/notice';
 import { useFeed } from '../state/clock';
 import { go, keyAt, link, place } from '../state/route';
@@ -53,7 +53,8 @@ export function DeletedView() {
         role="search"
         onSubmit={(e) => {
           e.preventDefault();
-          go(link('history', { prefix: textToBase64(String(new FormData(e.currentTarget).get('prefix'))) }));
+          const text = String(new FormData(e.currentTarget).get('prefix'));
+          go(link('history', { prefix: text === typed(prefix) ? prefix : textToBase64(text) }));
         }}
       >
         <Icon name="search" />
@@ -61,10 +62,11 @@ export function DeletedView() {
           key={prefix}
           type="search"
           name="prefix"
-          defaultValue={textOf(fromBase64(prefix)) ?? ''}
+          defaultValue={typed(prefix)}
           placeholder="Filter by prefix"
           aria-label="Key prefix"
           autocapitalize="off"
+          autocomplete="off"
           spellcheck={false}
         />
         <button type="submit">Show</button>

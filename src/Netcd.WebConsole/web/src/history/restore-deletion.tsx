@@ -1,6 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import { type ApiError, explain, get, keyed, post } from '../api/client';
 import type { Restored } from '../api/types';
+import { Confirm } from '../parts/confirm';
 import { Dialog } from '../parts/dialog';
 import { count, plural } from '../parts/format';
 import { Failure, Loading, tell } from '../parts/notice';
@@ -24,8 +25,7 @@ export function RestoreDeletion({ prefix, revision, close, done }: Props) {
   const query = { prefix: keyed(prefix), revision };
   const review = () => get<Restored>('restore', query).then(setPlan, (e) => setError(explain(e)));
   useEffect(() => void review(), []);
-  const submit = async (event: SubmitEvent) => {
-    event.preventDefault();
+  const submit = async () => {
     setBusy(true);
     try {
       const result = await post<Restored>('restore', {}, query);
@@ -40,7 +40,7 @@ export function RestoreDeletion({ prefix, revision, close, done }: Props) {
   };
   return (
     <Dialog title="Restore this deletion?" close={close}>
-      <form class="stacked" onSubmit={submit}>
+      <form class="stacked">
         {error && <Failure error={error} />}
         {plan ? (
           <p>
@@ -54,9 +54,9 @@ export function RestoreDeletion({ prefix, revision, close, done }: Props) {
           <button type="button" onClick={close}>
             Cancel
           </button>
-          <button type="submit" class="primary" disabled={isBusy || !plan?.restored}>
+          <Confirm key={plan === null} question={plan?.restored ?? 0} isBusy={isBusy || !plan?.restored} press={submit}>
             {isBusy ? 'Restoring…' : `Restore ${plan ? plural(plan.restored, 'key') : ''}`}
-          </button>
+          </Confirm>
         </footer>
       </form>
     </Dialog>

@@ -1,8 +1,9 @@
 import type { ComponentChildren } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { sizeOf } from '../api/bytes';
-import { ApiError, explain, get, keyed, remove } from '../api/client';
+import { ApiError, explain, get, keyed, refreshes, remove } from '../api/client';
 import type { KeyValue } from '../api/types';
+import { Confirm } from '../parts/confirm';
 import { CopyButton } from '../parts/copy';
 import { Dialog } from '../parts/dialog';
 import { Diff } from '../parts/diff';
@@ -14,7 +15,7 @@ import { Empty, Failure, Loading, tell } from '../parts/notice';
 import { now, useFeed } from '../state/clock';
 import { link } from '../state/route';
 import { mayWrite, whenUnlocked } from '../state/session';
-import { Editor, hasDraft } from './editor';
+import { draftOf, Editor } from './editor';
 import { Value } from './value';
 import { putBack } from './write';
 
@@ -27,7 +28,7 @@ type Shown = KeyValue & { at: number };
 export function KeyDetail({ name }: { name: string }) {
   const [shown, setShown] = useState<Shown | null>(null);
   const [error, setError] = useState<ApiError | null>(null);
-  const [mode, setMode] = useState<'look' | 'edit' | 'delete'>(hasDraft(name) ? 'edit' : 'look');
+  const [mode, setMode] = useState<'look' | 'edit' | 'delete'>(draftOf(name) ? 'edit' : 'look');
 
   async function load(): Promise<void> {
     try {
@@ -39,6 +40,8 @@ export function KeyDetail({ name }: { name: string }) {
   }
   const isPolled = !shown || shown.isLocal || sizeOf(shown.value) <= SMALL;
   useFeed(15_000, async () => (!shown || (isPolled && mode === 'look') ? load() : undefined), [isPolled, mode]);
+  const [refreshedAtStart] = useState(refreshes.value);
+  useEffect(() => void (refreshes.value !== refreshedAtStart && load()), [refreshes.value]);
 
   const title = (
     <header class="key-title">
@@ -51,37 +54,25 @@ export function KeyDetail({ name }: { name: string }) {
       <CopyButton text={typed(name)} label="Copy the name" />
     </header>
   );
-  if (error && (!shown || error.status === 404)) {
-    return (
-      <>
-        {title}
-        {error.status === 404 ? (
-          <Empty icon="keys" title="This key does not exist">
-            If it was deleted, you can restore it from <a href={link('history', { key: name })}>its history</a>.
-          </Empty>
-        ) : (
-          <Failure error={error} retry={load} />
-        )}
-      </>
-    );
-  }
-  if (!shown) {
-    return (
-      <>
-        {title}
-        <Loading what="the value" lines={8} />
-      </>
-    );
-  }
+  // The editor keeps its place whatever happens to the key, so that no draft is lost.
+  const edited = mode === 'edit' ? (shown ?? draftOf(name)?.start) : undefined;
+  const visible = error?.status === 404 || error?.status === 403 ? null : shown;
   return (
     <>
       {title}
-      {error && <Failure error={error} retry={load} />}
-      {shown.isLocal && <LocalData />}
-      <Facts of={shown} />
-      {mode === 'edit' ? (
+      {error?.status === 404 && !edited ? (
+        <Empty icon="keys" title="This key does not exist">
+          If it was deleted, you can restore it from <a href={link('history', { key: name })}>its history</a>.
+        </Empty>
+      ) : (
+        error && <Failure error={error} retry={load} />
+      )}
+      {!shown && !error && !edited && <Loading what="the value" lines={8} />}
+      {visible?.isLocal && <LocalData />}
+      {visible && <Facts of={visible} />}
+      {edited && (
         <Editor
-          of={shown}
+          of={edited}
           close={(isWritten) => {
             setMode('look');
             if (isWritten) {
@@ -89,7 +80,8 @@ export function KeyDetail({ name }: { name: string }) {
             }
           }}
         />
-      ) : (
+      )}
+      {visible && !edited && (
         <>
           <div class="actions">
             {mayWrite.value && (
@@ -107,11 +99,11 @@ export function KeyDetail({ name }: { name: string }) {
             </a>
           </div>
           <div class={error ? 'stale' : undefined}>
-            <Value of={shown} />
+            <Value of={visible} />
           </div>
         </>
       )}
-      {mode === 'delete' && <DeleteDialog of={shown} close={() => setMode('look')} done={load} />}
+      {shown && mode === 'delete' && <DeleteDialog of={shown} close={() => setMode('look')} done={load} />}
     </>
   );
 }
@@ -147,17 +139,22 @@ const Fact = ({ title, children }: { title: string; children: ComponentChildren 
   </div>
 );
 
-function DeleteDialog({ of, close, done }: { of: KeyValue; close: () => void; done: () => Promise<void> }) {
+function DeleteDialog({ of: latest, close, done }: { of: KeyValue; close: () => void; done: () => Promise<void> }) {
+  // A poll that ends after the dialog has opened must not change what the user agrees to.
+  const [of] = useState(latest);
+  const [isBusy, setBusy] = useState(false);
   const [error, setError] = useState<ApiError | null>(null);
   const [newer, setNewer] = useState<KeyValue | null>(null);
   const press = async () => {
     const reviewed = newer ?? of;
     setError(null);
+    setBusy(true);
     try {
       await remove('key', { key: keyed(of.key), ifRevision: reviewed.modRevision });
       tell(`Deleted ${printable(of.key)}.`, { label: 'Undo', run: () => void putBack(reviewed, done) });
     } catch (e) {
       const failure = explain(e);
+      setBusy(false);
       if (failure.code !== 'conflict') {
         return setError(failure);
       }
@@ -165,7 +162,7 @@ function DeleteDialog({ of, close, done }: { of: KeyValue; close: () => void; do
       if (current) {
         return setNewer(current);
       }
-      tell('Another client has already deleted this key.');
+      tell('This key is already deleted.');
     }
     close();
     await done();
@@ -190,9 +187,9 @@ function DeleteDialog({ of, close, done }: { of: KeyValue; close: () => void; do
         <button type="button" onClick={close}>
           Cancel
         </button>
-        <button type="button" class="danger" onClick={press}>
+        <Confirm question={newer?.modRevision ?? 0} isRisky isBusy={isBusy} press={press}>
           {newer ? 'Delete anyway' : 'Delete'}
-        </button>
+        </Confirm>
       </footer>
     </Dialog>
   );

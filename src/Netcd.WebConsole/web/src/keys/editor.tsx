@@ -1,9 +1,9 @@
-import { useMemo, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { fromBase64, textToBase64, toBase64 } from '../api/bytes';
 import type { KeyValue } from '../api/types';
 import { bytes } from '../parts/format';
 import { tell } from '../parts/notice';
-import { protectEdits, useProtectedEdits } from '../state/unsaved';
+import { protectEdits } from '../state/unsaved';
 import { contentOf, indent, isJson } from './forms';
 import { WriteDialog } from './write';
 
@@ -17,11 +17,18 @@ const MOST = 1_500_000;
 /** Browsers take seconds to break the lines of longer texts. */
 const LONG = 100_000;
 
+interface Draft {
+  start: KeyValue;
+  text?: string;
+  file?: Uint8Array;
+  lease?: string;
+}
+
 /** Unfinished changes by key: who looks at something else meanwhile finds them again. */
-const drafts = new Map<string, { start: KeyValue; text: string }>();
+const drafts = new Map<string, Draft>();
 protectEdits(() => drafts.size > 0);
 
-export const hasDraft = (key: string): boolean => drafts.has(key);
+export const draftOf = (key: string): Draft | undefined => drafts.get(key);
 
 /** What was typed, with the line ends of the value: a text area knows only \n. */
 function withLineEnds(typed: string, before: string): string {
@@ -34,23 +41,34 @@ function withLineEnds(typed: string, before: string): string {
 /** Changes a value: as text where it is text, else by a file. Nothing is written before the difference was seen. */
 export function Editor({ of, close }: Props) {
   const [draft] = useState(() => drafts.get(of.key));
-  const start = draft?.start ?? of;
+
+  // If the key is read again meanwhile, the write must still conflict with the change that the user has not seen.
+  const [start] = useState(draft?.start ?? of);
   const before = useMemo(() => contentOf(fromBase64(start.value)), [start]);
   const area = useRef<HTMLTextAreaElement>(null);
-  const [file, setFile] = useState<Uint8Array | null>(null);
-  const [lease, setLease] = useState(of.lease?.id ?? '');
+  const [file, setFile] = useState(draft?.file ?? null);
+  const [lease, setLease] = useState(draft?.lease ?? start.lease?.id ?? '');
   const [next, setNext] = useState<string | null>(null);
   const [hint, setHint] = useState('');
-  useProtectedEdits(file !== null || lease !== (of.lease?.id ?? ''));
+  useLayoutEffect(() => area.current?.focus(), []);
 
+  const keep = (edit: Partial<Draft>) => drafts.set(of.key, { ...drafts.get(of.key), start, ...edit });
   const end = (isWritten: boolean) => {
     drafts.delete(of.key);
     close(isWritten);
   };
   const check = () => {
     const text = area.current?.value ?? '';
-    drafts.set(of.key, { start, text });
+    keep({ text });
     setHint(before.json && text.length < LONG && !isJson(text) ? 'This is no longer valid JSON.' : '');
+  };
+  const format = () => {
+    if (isJson(area.current!.value)) {
+      area.current!.value = indent(area.current!.value);
+      check();
+    } else {
+      setHint('Only valid JSON can be formatted.');
+    }
   };
   const review = () => {
     const value = file ? toBase64(file) : area.current ? textToBase64(withLineEnds(area.current.value, before.text!)) : start.value;
@@ -65,7 +83,9 @@ export function Editor({ of, close }: Props) {
     if (chosen && chosen.size > MOST) {
       tell(`${chosen.name} is ${bytes(chosen.size)}, but the default request limit is ${bytes(MOST)}.`);
     } else if (chosen) {
-      setFile(new Uint8Array(await chosen.arrayBuffer()));
+      const content = new Uint8Array(await chosen.arrayBuffer());
+      keep({ file: content });
+      setFile(content);
     }
   };
   return (
@@ -95,7 +115,6 @@ export function Editor({ of, close }: Props) {
           aria-label="Value"
           defaultValue={draft?.text ?? before.text}
           spellcheck={false}
-          autofocus
           dir="auto"
           onInput={check}
         />
@@ -112,7 +131,10 @@ export function Editor({ of, close }: Props) {
             pattern="[0-9a-fA-F]{1,16}"
             title="A hexadecimal lease ID"
             spellcheck={false}
-            onInput={(e) => setLease(e.currentTarget.value.trim())}
+            onInput={(e) => {
+              keep({ lease: e.currentTarget.value.trim() });
+              setLease(e.currentTarget.value.trim());
+            }}
           />
         </label>
         <label class="button">
@@ -120,13 +142,7 @@ export function Editor({ of, close }: Props) {
           <input type="file" class="hidden" onChange={(e) => pick(e.currentTarget)} />
         </label>
         {before.json && !file && (
-          <button
-            type="button"
-            onClick={() => {
-              area.current!.value = indent(area.current!.value);
-              check();
-            }}
-          >
+          <button type="button" onClick={format}>
             Format
           </button>
         )}

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 import { sizeOf } from '../api/bytes';
-import { get, keyed } from '../api/client';
+import { get, keyed, refreshes } from '../api/client';
 import type { Leaf, Level } from '../api/types';
 import { Table } from '../live/table';
 import { CopyButton } from '../parts/copy';
@@ -60,7 +60,7 @@ export function FolderDetail({ prefix, create }: { prefix: string; create: () =>
           </button>
         )}
       </div>
-      <Listing key={`${deletions} ${pages.length}`} prefix={prefix} pages={pages} turn={setPages} />
+      <Listing key={`${deletions} ${pages.length} ${refreshes.value}`} prefix={prefix} pages={pages} turn={setPages} />
       {isDeleting && <DeletePrefix prefix={prefix} close={() => setDeleting(false)} done={deleted} />}
     </>
   );

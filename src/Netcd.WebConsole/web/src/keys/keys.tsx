@@ -1,12 +1,12 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { fromBase64, toBase64 } from '../api/bytes';
-import { writes } from '../api/client';
+import { refreshes, writes } from '../api/client';
 import { LocalData } from '../parts/freshness';
 import { Icon } from '../parts/icon';
 import { Empty, Failure } from '../parts/notice';
 import { useFeed } from '../state/clock';
 import { go, keyAt, link, place } from '../state/route';
-import { mayWrite, whenUnlocked } from '../state/session';
+import { loadSession, mayWrite, whenUnlocked } from '../state/session';
 import { KeyDetail } from './detail';
 import { FolderDetail } from './folder';
 import { NewKey } from './new-key';
@@ -20,6 +20,12 @@ function folderOf(key: string): string {
   return toBase64(bytes.subarray(0, bytes.lastIndexOf(47) + 1));
 }
 
+/** Loading the session also makes the server read the user's permissions again, so it comes first. */
+async function refreshAll(): Promise<void> {
+  await loadSession();
+  refreshes.value++;
+}
+
 export function KeysView() {
   const { query } = place.value;
   const key = keyAt(query, 'key');
@@ -28,7 +34,7 @@ export function KeysView() {
   const input = useRef<HTMLInputElement>(null);
   const [isNew, setNew] = useState(false);
 
-  useFeed(15_000, refresh, [writes.value]);
+  useFeed(15_000, refresh, [writes.value, refreshes.value]);
   useEffect(() => void reveal(key ?? prefix ?? ''), [key, prefix]);
   useEffect(() => {
     const press = (event: KeyboardEvent) => {
@@ -57,6 +63,7 @@ export function KeysView() {
             aria-label="Search keys"
             aria-keyshortcuts="/"
             autocapitalize="off"
+            autocomplete="off"
             spellcheck={false}
             onInput={(e) => search(e.currentTarget.value)}
             onKeyDown={(e) => {
@@ -75,7 +82,7 @@ export function KeysView() {
               <Icon name="plus" />
             </button>
           )}
-          <button type="button" class="bare" aria-label="Refresh" title="Refresh" onClick={refresh}>
+          <button type="button" class="bare" aria-label="Refresh" title="Refresh" onClick={refreshAll}>
             <Icon name="history" />
           </button>
         </div>

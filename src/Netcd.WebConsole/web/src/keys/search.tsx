@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { ApiError, explain, get, keyed, writes } from '../api/client';
+import { ApiError, explain, get, keyed, refreshes, writes } from '../api/client';
 import type { Found, Level } from '../api/types';
 import { count, plural } from '../parts/format';
 import { LocalData } from '../parts/freshness';
@@ -62,7 +62,7 @@ export function SearchResults({ text, selected }: { text: string; selected: stri
       clearTimeout(wait);
       stop.abort();
     };
-  }, [text, writes.value, recoveries]);
+  }, [text, writes.value, refreshes.value, recoveries]);
   useFeed(15_000, checkRecovery, [result.isLocal]);
 
   return (

@@ -1,6 +1,6 @@
 import { batch, computed, signal } from '@preact/signals';
 import { fromBase64, sizeOf, toBase64 } from '../api/bytes';
-import { ApiError, explain, get, keyed } from '../api/client';
+import { ApiError, explain, get, keyed, refreshes } from '../api/client';
 import type { Folder, Leaf, Level } from '../api/types';
 
 // The keys as a tree, of which only the levels are loaded that somebody has opened, and each by pages: millions of keys cost no more than what is seen.
@@ -237,7 +237,7 @@ export async function refresh(): Promise<void> {
     await Promise.all(pending.values());
     const before = branches.value;
     const root = await ask('', 1);
-    const state = `${root.revision} ${root.total} ${root.isLocal}`;
+    const state = `${root.revision} ${root.total} ${root.isLocal} ${refreshes.value}`;
     const isCurrent = state === refreshedAt && isLocal.value === root.isLocal;
     const fresh = isCurrent ? null : await rereadOpen(before);
     if (mine === latestRefresh) {

@@ -1,7 +1,8 @@
 import { useMemo, useState } from 'preact/hooks';
 import { fromBase64 } from '../api/bytes';
-import { ApiError, explain, put } from '../api/client';
+import { ApiError, explain } from '../api/client';
 import type { KeyValue } from '../api/types';
+import { Confirm } from '../parts/confirm';
 import { Dialog } from '../parts/dialog';
 import { Diff } from '../parts/diff';
 import { count } from '../parts/format';
@@ -9,14 +10,7 @@ import { Icon } from '../parts/icon';
 import { KeyName, printable } from '../parts/name';
 import { Failure, tell } from '../parts/notice';
 import { contentOf } from './forms';
-
-export interface Proposal {
-  key: string;
-  value: string;
-  lease: string | null;
-  /** Whether this recreates a deleted key. The server then refuses a lock and a lease that has ended. */
-  isRestore?: boolean;
-}
+import { isUnconfirmed, type Proposal, save } from './save';
 
 interface Props {
   /** What the key holds as far as the page knows; null: it does not exist. */
@@ -44,8 +38,8 @@ export function WriteDialog({ current, next: proposed, title, close, done }: Pro
     setBusy(true);
     setError(null);
     try {
-      const { revision } = await put<{ revision: number }>('key', { ...next, ifRevision: against?.modRevision ?? 0 });
-      tell(`Saved at revision ${count(revision)}.`);
+      const { revision, isNew } = await save(next, against?.modRevision ?? 0);
+      tell(`${isNew ? 'Saved' : 'Already saved'} at revision ${count(revision)}.`);
       done();
     } catch (e) {
       const failure = explain(e);
@@ -70,7 +64,9 @@ export function WriteDialog({ current, next: proposed, title, close, done }: Pro
           <Icon name="warning" />
           <div>
             <strong>{against ? `This key changed while you were editing, at revision ${count(against.modRevision)}.` : 'This key was deleted while you were editing.'}</strong>
-            <p>Nothing has been written. Below is your value compared with the current one.</p>
+            <p>
+              {isUnconfirmed(next.key) ? 'Your earlier attempt may have been written before that.' : 'Nothing has been written.'} Below is your value compared with the current one.
+            </p>
           </div>
         </div>
       )}
@@ -97,9 +93,9 @@ export function WriteDialog({ current, next: proposed, title, close, done }: Pro
         <button type="button" onClick={close}>
           Back
         </button>
-        <button type="button" class={isRisky ? 'danger' : 'primary'} disabled={isBusy} onClick={write}>
+        <Confirm question={`${against?.modRevision} ${isOvertaken} ${dropsLease}`} isRisky={isRisky} isBusy={isBusy} press={write}>
           {isOvertaken ? 'Overwrite' : dropsLease ? 'Restore without a lease' : 'Write'}
-        </button>
+        </Confirm>
       </footer>
     </Dialog>
   );
@@ -108,7 +104,7 @@ export function WriteDialog({ current, next: proposed, title, close, done }: Pro
 /** Undoes a deletion, unless somebody has made the key anew. */
 export async function putBack(old: KeyValue, done: () => Promise<void>): Promise<void> {
   try {
-    await put('key', { key: old.key, value: old.value, ifRevision: 0, lease: old.lease?.id ?? null, isRestore: true });
+    await save({ key: old.key, value: old.value, lease: old.lease?.id ?? null, isRestore: true }, 0);
     tell(`Restored ${printable(old.key)}.`);
     await done();
   } catch (e) {

@@ -1,5 +1,5 @@
-import { useEffect, useRef, useState } from 'preact/hooks';
-import { fromBase64, sizeOf, textOf, textToBase64 } from '../api/bytes';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { sizeOf, textToBase64 } from '../api/bytes';
 import { ApiError, explain, keyed } from '../api/client';
 import { listen } from '../api/stream';
 import type { WatchEvent } from '../api/types';
@@ -7,7 +7,7 @@ import { Diff } from '../parts/diff';
 import { bytes, count, plural, time } from '../parts/format';
 import { Icon } from '../parts/icon';
 import { kindOf } from '../parts/kubernetes';
-import { glimpse, KeyName } from '../parts/name';
+import { glimpse, KeyName, typed } from '../parts/name';
 import { Empty, Failure } from '../parts/notice';
 import { isSecret } from '../parts/secret';
 import { go, keyAt, link, place } from '../state/route';
@@ -126,6 +126,13 @@ export function Changes() {
   const [open, setOpen] = useState<string | null>(null);
   const { events, total, error, isCut, isStarted } = useChanges(prefix, isPaused);
   const timer = useRef(0);
+  const input = useRef<HTMLInputElement>(null);
+
+  // Links and the Back button change the prefix too. Text that was typed before such a change must not undo it.
+  useLayoutEffect(() => {
+    input.current!.value = typed(prefix);
+    return () => clearTimeout(timer.current);
+  }, [prefix]);
   const filter = (text: string) => {
     clearTimeout(timer.current);
     timer.current = window.setTimeout(() => go(link('live', { prefix: text && textToBase64(text) }), true), 300);
@@ -135,11 +142,12 @@ export function Changes() {
       <div class="finder" role="search">
         <Icon name="search" />
         <input
+          ref={input}
           type="search"
-          defaultValue={textOf(fromBase64(prefix)) ?? ''}
           placeholder="Filter by prefix"
           aria-label="Key prefix"
           autocapitalize="off"
+          autocomplete="off"
           spellcheck={false}
           onInput={(e) => filter(e.currentTarget.value)}
         />

@@ -29,10 +29,10 @@ function coloured(text: string, language: Language): ComponentChildren[] {
   let at = 0;
   for (const match of text.matchAll(grammar)) {
     const kind = match.findIndex((group, i) => i > 0 && group !== undefined);
-    out.push(text.slice(at, match.index), <span class={KINDS[kind]}>{match[0]}</span>);
+    out.push(visible(text.slice(at, match.index)), <span class={KINDS[kind]}>{visible(match[0])}</span>);
     at = match.index + match[0].length;
   }
-  out.push(text.slice(at));
+  out.push(visible(text.slice(at)));
   return out;
 }
 

@@ -10,47 +10,59 @@ interface Feed {
   run: () => Promise<unknown>;
 }
 
-// A page that is open all day must cost a member next to nothing: one request in five seconds, whatever is shown, and none while it is hidden.
+/** Feeds that take turns. */
+interface Queue {
+  feeds: Set<Feed>;
+  lastTurn: number;
+  isBusy: boolean;
+}
+
+const VIEW: Queue = { feeds: new Set(), lastTurn: 0, isBusy: false };
+
+/** The cluster's state must not wait for the view, whose requests are slowest during an outage. */
+export const HEADER: Queue = { feeds: new Set(), lastTurn: 0, isBusy: false };
+
+// A page that is open all day must cost a member next to nothing: each queue sends one request in five seconds, and none while the page is hidden.
 const TURN = 5_000;
 
 /** A page that is open on a wall, or forgotten, asks less often. */
 const TURN_UNTOUCHED = 15_000;
 const UNTOUCHED = 3 * 60_000;
-const feeds = new Set<Feed>();
-let lastTurn = 0;
 let lastTouch = Date.now();
-let isBusy = false;
 
-async function turn(): Promise<void> {
-  const due = [...feeds].filter((f) => f.due <= Date.now() + 250).sort((a, b) => a.due - b.due)[0];
-  if (!due || isBusy) {
+async function turn(queue: Queue): Promise<void> {
+  const due = [...queue.feeds].filter((f) => f.due <= Date.now() + 250).sort((a, b) => a.due - b.due)[0];
+  if (!due || queue.isBusy) {
     return;
   }
-  lastTurn = Date.now();
-  isBusy = true;
+  queue.lastTurn = Date.now();
+  queue.isBusy = true;
   due.due = Infinity;
   try {
     await due.run();
   } finally {
-    due.due = lastTurn + due.every;
-    isBusy = false;
+    due.due = queue.lastTurn + due.every;
+    queue.isBusy = false;
   }
+}
+
+/** Gives a turn to each queue that has paused for this long. */
+function turnAfter(pause: number): void {
+  [VIEW, HEADER].filter((queue) => Date.now() - queue.lastTurn >= pause).forEach((queue) => void turn(queue));
 }
 
 export function startClock(): void {
   setInterval(() => {
     if (document.visibilityState === 'visible') {
       now.value = Date.now();
-      if (now.value - lastTurn >= (now.value - lastTouch > UNTOUCHED ? TURN_UNTOUCHED : TURN) - 250) {
-        void turn();
-      }
+      turnAfter((now.value - lastTouch > UNTOUCHED ? TURN_UNTOUCHED : TURN) - 250);
     }
   }, 1_000);
   const touch = () => {
     const wasUntouched = Date.now() - lastTouch > UNTOUCHED;
     lastTouch = Date.now();
     if (wasUntouched) {
-      void turn();
+      turnAfter(0);
     }
   };
   for (const event of ['pointermove', 'pointerdown', 'keydown', 'wheel']) {
@@ -60,13 +72,13 @@ export function startClock(): void {
     if (document.visibilityState === 'visible') {
       lastTouch = Date.now();
       now.value = Date.now();
-      void turn();
+      turnAfter(0);
     }
   });
 }
 
 /** Asks now, and again after each `every` milliseconds while the component is there and the page is seen. */
-export function useFeed(every: number, run: () => Promise<unknown>, changes: unknown[] = []): void {
+export function useFeed(every: number, run: () => Promise<unknown>, changes: unknown[] = [], { feeds } = VIEW): void {
   useEffect(() => {
     const feed: Feed = { every, due: Infinity, run };
     feeds.add(feed);

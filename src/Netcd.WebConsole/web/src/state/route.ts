@@ -67,6 +67,10 @@ export function go(url: string, replace = false): void {
   if (url === location.pathname + location.search) {
     return;
   }
+  if (history.state === null) {
+    // This entry is from before the sign-in. Any ID keeps its address from later users.
+    history.replaceState(visitId() ?? '', '');
+  }
   if (replace) {
     history.replaceState(visitId(), '', url);
   } else {
@@ -77,7 +81,13 @@ export function go(url: string, replace = false): void {
 
 /** Lets links within the console change the view without loading the page again. */
 export function followLinks(): void {
-  addEventListener('popstate', readPlace);
+  addEventListener('popstate', () => {
+    // The browser makes an entry of its own when only the fragment of the address changes.
+    if (history.state === null) {
+      markEntry();
+    }
+    readPlace();
+  });
   document.addEventListener('click', (event) => {
     if (event.defaultPrevented || event.button !== 0 || event.metaKey || event.ctrlKey || event.shiftKey || event.altKey) {
       return;

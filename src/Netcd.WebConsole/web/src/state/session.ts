@@ -73,6 +73,8 @@ export function followSession(): void {
     // The browser has kept this page in memory for its Back button.
     if (persisted && isOver()) {
       isLeaving.value = true;
+      suspend();
+      readPlace();
       location.reload();
     } else if (persisted) {
       void loadSession();

@@ -1,4 +1,4 @@
-import { randomId } from '../api/credentials';
+import { proof, randomId } from '../api/credentials';
 
 // A visit is the time in which one user has a tab. A loaded page serves at most one visit, and is loaded again for the
 // next, so no module has to remember to clear its state. The tab's storage carries a visit over a reload.
@@ -7,11 +7,16 @@ interface Visit {
   id: string;
   /** Null if authentication is disabled. */
   user: string | null;
+  /** A sign-out in any tab replaces this, which ends the visit even if its page was not running at the time. */
+  proof: string;
 }
 
 const STORED = 'visit';
 
-const stored = (): Visit | null => JSON.parse(sessionStorage.getItem(STORED) ?? 'null') as Visit | null;
+function stored(): Visit | null {
+  const visit = JSON.parse(sessionStorage.getItem(STORED) ?? 'null') as Visit | null;
+  return visit?.proof === proof() ? visit : null;
+}
 
 let own = stored();
 
@@ -26,7 +31,7 @@ export const endVisit = (): void => sessionStorage.removeItem(STORED);
 /** Starts or continues a user's visit. Returns false if the page has served another visit. */
 export function claim(user: string | null): boolean {
   if (own === null) {
-    own = { id: randomId(), user };
+    own = { id: randomId(), user, proof: proof() };
     sessionStorage.setItem(STORED, JSON.stringify(own));
   }
   return own.user === user && !isOver();
