@@ -1,12 +1,13 @@
 namespace Netcd.Client.Connection;
 
-/// <summary>Pauses between attempts: 25 ms at first, twice as long each time, a second at most. For one task.</summary>
+/// <summary>Pauses between attempts, with jitter: 25 ms at first, and twice as long each time. For one task.</summary>
 /// <param name="clock">The client's clock.</param>
-internal sealed class Backoff(TimeProvider clock)
+/// <param name="longest">The limit of a pause, by default a second.</param>
+internal sealed class Backoff(TimeProvider clock, TimeSpan? longest = null)
 {
     private static readonly TimeSpan First = TimeSpan.FromMilliseconds(25);
-    private static readonly TimeSpan Longest = TimeSpan.FromSeconds(1);
 
+    private readonly TimeSpan _longest = longest ?? TimeSpan.FromSeconds(1);
     private TimeSpan _next = First;
 
     /// <summary>Something worked: the next pause is short again.</summary>
@@ -19,7 +20,7 @@ internal sealed class Backoff(TimeProvider clock)
     public TimeSpan Next()
     {
         TimeSpan pause = _next;
-        _next = pause * 2 < Longest ? pause * 2 : Longest;
+        _next = pause * 2 < _longest ? pause * 2 : _longest;
         return pause * (0.8 + (0.4 * Random.Shared.NextDouble()));
     }
 }

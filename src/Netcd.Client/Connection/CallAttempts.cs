@@ -6,7 +6,11 @@ namespace Netcd.Client.Connection;
 /// <param name="path">Wire path of the call.</param>
 internal sealed class CallAttempts(string path)
 {
+    // A longer pause would noticeably delay a call beyond the end of an election.
+    private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(500);
+
     private List<FailedAttempt>? _failed;
+    private Backoff? _backoff;
     private bool _mayHaveHappened;
 
     private Member? _current;
@@ -17,6 +21,16 @@ internal sealed class CallAttempts(string path)
     /// <summary>Whether the member of the current attempt responds to no call at all.</summary>
     public bool MeetsSilence => _current?.IsSilent == true;
 
+    /// <summary>Whether the call has backed off, and no attempt has begun since.</summary>
+    public bool IsBackingOff { get; private set; }
+
+    /// <summary>Returns the pause after a member has responded that it cannot serve the call now.</summary>
+    public TimeSpan BackOff(TimeProvider clock)
+    {
+        IsBackingOff = true;
+        return (_backoff ??= new Backoff(clock, LongestPause)).Next();
+    }
+
     /// <summary>Records why the request was not sent to a member.</summary>
     public FailedAttempt Skipped(Member member, RpcException reason)
     {
@@ -25,7 +39,7 @@ internal sealed class CallAttempts(string path)
     }
 
     /// <summary>The next attempt begins.</summary>
-    public void Begin(Member member) => _current = member;
+    public void Begin(Member member) => (_current, IsBackingOff) = (member, false);
 
     /// <summary>It failed.</summary>
     public FailedAttempt Failed(RpcException e)

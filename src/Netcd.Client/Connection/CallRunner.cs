@@ -279,7 +279,7 @@ internal sealed class CallRunner : IDisposable
             catch (RpcException e) when (e.Message == MemberRefusals.NoLeader)
             {
                 // The member has not processed the call, so even a write can wait for a leader, there or elsewhere.
-                last = e;
+                (last, pause) = (e, attempts.BackOff(Clock));
             }
             catch (RpcException e) when (AuthTokenSource.CanRetry(tokens, e) && refusals < MostRefusals)
             {
@@ -294,7 +294,7 @@ internal sealed class CallRunner : IDisposable
             catch (RpcException e) when (repeat != Repeat.IfUnsent && e.Code is (RpcStatusCode.Unavailable or RpcStatusCode.Canceled))
             {
                 // Canceled: proxies end streams so when a member takes too long. What the caller cancels is no RpcException.
-                last = e;
+                (last, pause) = (e, attempts.BackOff(Clock));
             }
             catch (RpcException e) when (RetryDelay(e, started) is { } delay && ++overloads < MaxOverloadAttempts)
             {

@@ -30,9 +30,17 @@ internal static class HedgedCalls
         catch (TimeoutException)
         {
             // The answer may have come at the same moment.
+            CallAttempts latest = attempts;
+
+            // A call that is backing off will try the next member by itself.
             return await (first.IsCompleted
                 ? first
-                : AskOthersAsync(first, stop => call(prepare(), stop), () => isSmall || attempts.MeetsSilence, clock, cancellation)).ConfigureAwait(false);
+                : AskOthersAsync(
+                    first,
+                    stop => call(latest = prepare(), stop),
+                    () => !latest.IsBackingOff && (isSmall || attempts.MeetsSilence),
+                    clock,
+                    cancellation)).ConfigureAwait(false);
         }
     }
 

@@ -8,6 +8,9 @@ namespace Netcd.Client.Connection;
 /// <summary>Finds out whether a member serves, without risking a write. Thread-safe.</summary>
 internal sealed class QuorumProbe(Member member, TimeProvider clock)
 {
+    // This many short pauses cover an election. A longer outage is not worth ten probes a second from each client.
+    private const int QuickProbes = 15;
+
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ShortPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LongPause = TimeSpan.FromMilliseconds(500);
@@ -16,6 +19,7 @@ internal sealed class QuorumProbe(Member member, TimeProvider clock)
     private readonly Lock _gate = new();
     private volatile Task<RpcException?>? _latest;
     private long? _failedAt;
+    private int _failures;
 
     /// <summary>Whether a probe is waiting for its response.</summary>
     public bool IsPending => _latest is { IsCompleted: false };
@@ -36,7 +40,7 @@ internal sealed class QuorumProbe(Member member, TimeProvider clock)
             TimeSpan paused = _failedAt is { } at ? clock.GetElapsedTime(at) : TimeSpan.MaxValue;
             bool isBackingOff = member.RetryAt > clock.GetTimestamp();
             bool isDue = isUrgent
-                ? paused >= (isBackingOff ? LongPause : ShortPause)
+                ? paused >= (isBackingOff || _failures >= QuickProbes ? LongPause : ShortPause)
                 : paused >= LongPause && !isBackingOff;
 
             // Unreadable TLS files throw here, to the caller.
@@ -92,10 +96,15 @@ internal sealed class QuorumProbe(Member member, TimeProvider clock)
 
             lock (_gate)
             {
-                _failedAt = clock.GetTimestamp();
+                (_failedAt, _failures) = (clock.GetTimestamp(), _failures + 1);
             }
 
             return failure;
+        }
+
+        lock (_gate)
+        {
+            _failures = 0;
         }
 
         return null;
