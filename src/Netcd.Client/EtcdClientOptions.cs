@@ -111,8 +111,8 @@ public sealed record EtcdClientOptions
     public Action<string, RpcStatus>? OnFailure { get; init; }
 
     /// <summary>
-    /// Called with a description and the cause when a mirror stops or cannot read a value, an event handler throws, or
-    /// a TLS file cannot be read completely. It runs on any thread and must not throw.
+    /// Called with a description and the cause when a mirror stops, is denied access or cannot read a value, an event
+    /// handler throws, or a TLS file cannot be read completely. It runs on any thread and must not throw.
     /// </summary>
     public Action<string, Exception>? OnBackgroundError { get; init; }
 

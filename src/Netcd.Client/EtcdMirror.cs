@@ -2,6 +2,7 @@ using System.Collections;
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using Netcd.Client.Connection;
 using Netcd.Client.Kv;
 using Netcd.Client.Recipes;
 using Netcd.Rpc;
@@ -22,6 +23,9 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
+    // Each denied attempt adds a line to the server's audit log.
+    private static readonly TimeSpan LongestPauseAfterDenial = TimeSpan.FromSeconds(5);
+
     private readonly IEtcdClient _etcd;
     private readonly KeyRange _range;
     private readonly Func<EtcdEntry, T> _read;
@@ -30,6 +34,7 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
     private volatile ImmutableDictionary<string, T> _current = ImmutableDictionary.Create<string, T>(StringComparer.Ordinal);
     private volatile EtcdWatch? _watch;
     private long _revision;
+    private bool _isInHandler;
 
     // Identifies the entry behind each key, so that a reload can tell which keys changed. After a restore, the same
     // revision may stand for another value.
@@ -55,8 +60,14 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
     public event Action<string, Exception>? Unreadable;
 
     /// <summary>
-    /// Completes when the mirror is disposed. It fails if the mirror cannot continue, for example because the read
-    /// permission was revoked, and the copy then no longer changes.
+    /// Occurs each time the cluster denies the mirror access, for example because a permission was revoked. The mirror
+    /// keeps its copy and tries again. An exception ends the mirror.
+    /// </summary>
+    public event Action<EtcdException>? Denied;
+
+    /// <summary>
+    /// Completes when the mirror is disposed. It fails if the mirror cannot continue, for example because a handler
+    /// threw, and the copy then no longer changes.
     /// </summary>
     public Task Completion { get; private set; } = Task.CompletedTask;
 
@@ -170,10 +181,20 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
     private async Task FollowAsync()
     {
         bool isOutdated = false;
+        EtcdException? denial = null;
+        var pauseAfterDenial = new Backoff(TimeProvider.System, LongestPauseAfterDenial);
         while (!_stop.IsCancellationRequested)
         {
             try
             {
+                if (denial is not null)
+                {
+                    _isInHandler = true;
+                    Denied?.Invoke(denial);
+                    _isInHandler = false;
+                    await pauseAfterDenial.WaitAsync(_stop.Token).ConfigureAwait(false);
+                }
+
                 if (isOutdated)
                 {
                     if (await LoadAsync(isFirst: false, CancellationToken.None).ConfigureAwait(false) is { } changes)
@@ -181,7 +202,8 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
                         Notify(changes);
                     }
 
-                    isOutdated = false;
+                    (isOutdated, denial) = (false, null);
+                    pauseAfterDenial.Reset();
                 }
 
                 await FollowWatchAsync(_watch!).ConfigureAwait(false);
@@ -193,17 +215,31 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
             catch (EtcdException e) when (e.Code == RpcStatusCode.OutOfRange || (isOutdated && MayRecover(e)))
             {
                 // Undelivered changes were compacted, or the watch reconnected to a possibly restored cluster.
-                isOutdated = true;
+                (isOutdated, _isInHandler) = (true, false);
                 await Task.Delay(Pause, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
-            catch (Exception e) when (_etcd is EtcdClient { Leases.Closed.IsCancellationRequested: false } client)
+            catch (EtcdException e) when (IsDenial(e) && !_isInHandler)
             {
-                string problem = $"The mirror of \"{_range.Start}\" has stopped, and its copy no longer changes.";
-                SetProblem(problem);
-                client.Options.OnBackgroundError?.Invoke(problem, e);
+                if (denial is null)
+                {
+                    Report("is denied access. Its copy does not change until access is granted again.", e);
+                }
+
+                (isOutdated, denial) = (true, e);
+            }
+            catch (Exception e) when (_etcd is EtcdClient { Leases.Closed.IsCancellationRequested: false })
+            {
+                Report("has stopped, and its copy no longer changes.", e);
                 throw;
             }
         }
+    }
+
+    private void Report(string state, Exception cause)
+    {
+        string problem = $"The mirror of \"{_range.Start}\" {state}";
+        SetProblem(problem);
+        (_etcd as EtcdClient)?.Options.OnBackgroundError?.Invoke(problem, cause);
     }
 
     private async Task FollowWatchAsync(EtcdWatch watch)
@@ -250,11 +286,14 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
 
     private void Notify(List<EtcdMirrorChange<T>> changes)
     {
+        _isInHandler = true;
         Changed?.Invoke(this);
         if (changes.Count > 0)
         {
             KeysChanged?.Invoke(changes);
         }
+
+        _isInHandler = false;
     }
 
     private void ReportUnreadable()
@@ -291,6 +330,10 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
     /// <summary>A running mirror also outlasts a rejected certificate, because certificates get renewed.</summary>
     private static bool MayRecover(EtcdException e) => e.IsTransient || e.Code == RpcStatusCode.Unavailable;
 
+    /// <summary>etcd reports a wrong password and a missing user as invalid arguments.</summary>
+    private static bool IsDenial(EtcdException e) =>
+        e.Code is RpcStatusCode.PermissionDenied or RpcStatusCode.Unauthenticated or RpcStatusCode.InvalidArgument;
+
     private bool TryRead(string key, EtcdEntry entry, bool mustWork, [MaybeNullWhen(false)] out T value)
     {
         try
@@ -308,7 +351,9 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
             _unreadable.Add(key);
             if (Unreadable is { } handler)
             {
+                _isInHandler = true;
                 handler(key, e);
+                _isInHandler = false;
             }
             else
             {

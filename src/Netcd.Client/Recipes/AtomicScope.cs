@@ -1,4 +1,5 @@
 using Netcd.Client.Kv;
+using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 
@@ -114,10 +115,22 @@ internal sealed class AtomicScope(IEtcdClient etcd, CancellationToken cancellati
 
         foreach ((EtcdBytes key, EtcdEntry? entry) in _writes)
         {
-            _ = entry is null ? change.Delete(key) : change.Put(key, entry.Value, entry.LeaseId);
+            // Naming a lease needs the permission to write all of its keys, but leaving it as it is does not.
+            _ = entry is null ? change.Delete(key)
+                : entry.LeaseId != 0 && entry.LeaseId == _read.GetValueOrDefault(key).Lease
+                    ? change.Then(Operation.Of(new PutRequest { Key = key, Value = entry.Value, IgnoreLease = true }))
+                : change.Put(key, entry.Value, entry.LeaseId);
         }
 
         NestedConditions.Fit(change.Request);
-        return (await etcd.CommitAsync(change, cancellation).ConfigureAwait(false)).Succeeded;
+        try
+        {
+            return (await etcd.CommitAsync(change, cancellation).ConfigureAwait(false)).Succeeded;
+        }
+        catch (EtcdException e) when (e.InnerException?.Message == EtcdError.KeyNotFound.Message())
+        {
+            // A key that was to keep its lease is gone. The server checks that before any nested condition.
+            return false;
+        }
     }
 }

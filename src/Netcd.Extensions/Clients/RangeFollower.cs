@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Netcd.Client;
 using Netcd.Client.Kv;
 
@@ -26,6 +27,9 @@ internal static class RangeFollower
                 EtcdMirror<T> mirror = await etcd.MirrorAsync(range, read, stop).ConfigureAwait(false);
                 await using (mirror.ConfigureAwait(false))
                 {
+                    // This loop reports the denial, and starts a new mirror that shows when access has returned.
+                    mirror.Denied += ExceptionDispatchInfo.Throw;
+
                     // The first call may overlap with one for a change, and must not overwrite it with older data.
                     var gate = new Lock();
                     mirror.Changed += ApplyInTurn;
