@@ -69,12 +69,18 @@ public static class EtcdClientServiceExtensions
             }
         }
 
+        if (services.All(static service => service.ServiceType != typeof(ClientRegistration)))
+        {
+            // This comes first, because other hosted services may read their options when they are constructed.
+            services.Insert(0, ServiceDescriptor.Singleton<IHostedService>(
+                provider => ConfigurationLog.Create(services, provider)));
+        }
+
         services.AddSingleton(added);
         services.AddKeyedSingleton(added.Key, (provider, _) =>
             FindReplacement(services, added.Key) ?? Create(provider, added.Name, configure));
         services.AddKeyedSingleton<IEtcdClient>(added.Key, (provider, _) => provider.GetRequiredKeyedService<EtcdClient>(added.Key));
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, ClientStartCheck>());
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, ConfigurationLog>());
         services.AddKeyedSingleton(added.Name, (provider, _) => new EtcdHealthCheck(
             provider.GetRequiredKeyedService<IEtcdClient>(added.Key),
             () => new ConnectionSources(provider.GetService<IConfiguration>(), added.Name)

@@ -114,19 +114,19 @@ public sealed class StartupTests : IDisposable
     }
 
     [Fact]
-    public async Task A_change_between_two_runs_is_saved_only_if_the_host_starts_with_it()
+    public async Task A_change_between_two_runs_is_used_and_saved_only_if_it_is_valid()
     {
         await using var etcd = await InMemoryEtcd.StartAsync();
         await using EtcdClient client = etcd.CreateClient(Patient);
         await RunWithAsync("1");
 
-        await Assert.ThrowsAsync<OptionsValidationException>(() => RunWithAsync("-5"));
+        Assert.Equal(1, await RunWithAsync("-5"));
         Assert.DoesNotContain("-5", Copy);
 
         await RunWithAsync("7");
         Assert.Contains("7", Copy);
 
-        async Task RunWithAsync(string limit)
+        async Task<int> RunWithAsync(string limit)
         {
             await client.PutAsync("app/Limit", limit);
             HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
@@ -136,6 +136,7 @@ public sealed class StartupTests : IDisposable
             using IHost host = builder.Build();
             await host.StartAsync();
             await host.StopAsync();
+            return host.Services.GetRequiredService<IOptions<Limits>>().Value.Limit;
         }
     }
 
@@ -165,6 +166,28 @@ public sealed class StartupTests : IDisposable
 
         etcd.Members[0].Isolate();
         Assert.Equal(HealthStatus.Unhealthy, (await health.CheckHealthAsync()).Status);
+    }
+
+    [Fact]
+    public async Task Settings_report_a_revoked_permission_and_continue_when_it_returns()
+    {
+        await using var etcd = await InMemoryEtcd.StartAsync(options: new() { RootPassword = "secret" });
+        await using EtcdClient root = etcd.CreateClient(Patient);
+        await root.Auth.AddUserAsync("app", "secret");
+        await root.Auth.GrantRoleAsync("app", "root");
+        var problem = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var settings = (ConfigurationRoot)new ConfigurationBuilder().AddEtcd("app/", options =>
+        {
+            options.Client = () => etcd.CreateClient(Patient with { User = "app", Password = "secret" });
+            (options.StartTimeout, options.OnProblem) = (Timeout, text => problem.TrySetResult(text));
+        }).Build();
+
+        await root.Auth.RevokeRoleAsync("app", "root");
+        await root.PutAsync("app/Limit", "1");
+        Assert.Contains("permission denied", await Soon.Async(problem.Task));
+
+        await root.Auth.GrantRoleAsync("app", "root");
+        await Soon.TrueAsync(() => settings["Limit"] == "1");
     }
 
     private Action<EtcdConfigurationOptions> WithCopy(InMemoryEtcd etcd) => options =>

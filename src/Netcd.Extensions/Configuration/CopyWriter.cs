@@ -30,17 +30,7 @@ internal sealed class CopyWriter(LastGoodCopy copy, EtcdConfigurationSource sour
     /// <param name="confirm">Called if a host has not reported its start within the trial period.</param>
     public void SaveFromStartup(SettingsSnapshot settings, Action confirm)
     {
-        if (!copy.DiffersFrom(settings))
-        {
-            Save(settings, isAccepted: true);
-        }
-        else if (copy.IsRejected(settings))
-        {
-            problems.Add(
-                $"{source.Subject} still has a change that the application rejected, so {copy.FilePath} is not "
-                + $"updated. Correct the value in etcd. If it is valid now, delete {copy.RejectedPath} and restart.");
-        }
-        else if (source.IsOfHost)
+        if (source.IsOfHost && copy.DiffersFrom(settings))
         {
             lock (_gate)
             {
@@ -66,7 +56,7 @@ internal sealed class CopyWriter(LastGoodCopy copy, EtcdConfigurationSource sour
     }
 
     /// <summary>Writes the settings to the copy, or records their rejection, if they are still in use.</summary>
-    public void Save(SettingsSnapshot settings, bool isAccepted) => Write(() =>
+    public void Save(SettingsSnapshot settings, bool isAccepted, bool isByOptions = false) => Write(() =>
     {
         if (!ReferenceEquals(settings, _current))
         {
@@ -79,7 +69,7 @@ internal sealed class CopyWriter(LastGoodCopy copy, EtcdConfigurationSource sour
         }
         else
         {
-            copy.Reject(settings);
+            copy.Reject(settings, isByOptions);
         }
     });
 

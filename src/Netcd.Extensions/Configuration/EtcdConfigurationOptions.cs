@@ -29,8 +29,8 @@ public sealed class EtcdConfigurationOptions
 
     /// <summary>
     /// The path of a file that keeps a copy of the settings, or null. The application starts with this copy if the
-    /// cluster is unreachable. The file contains any secrets in the settings, so on Unix only its owner can read it.
-    /// Each source needs its own file.
+    /// cluster is unreachable or its settings are invalid. The file contains any secrets in the settings, so on Unix
+    /// only its owner can read it. Each source needs its own file.
     /// </summary>
     public string? LastGoodCopy { get; set; }
 

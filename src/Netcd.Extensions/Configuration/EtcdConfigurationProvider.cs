@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Configuration;
 using Netcd.Client;
 using Netcd.Extensions.Clients;
 
@@ -9,7 +8,7 @@ namespace Netcd.Extensions.Configuration;
 /// Each <see cref="Load"/> starts a new mirror and cancels the previous one. A new mirror includes every write that has
 /// completed, and a canceled one applies nothing, so the settings never return to an older state after a reload.
 /// </remarks>
-internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDisposable
+internal sealed class EtcdConfigurationProvider : CheckedConfigurationProvider, IDisposable
 {
     private readonly EtcdConfigurationSource _source;
     private readonly EtcdConfigurationOptions _options;
@@ -25,6 +24,10 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
 
     private Func<EtcdClientOptions, EtcdClientOptions> _credentials = static options => options;
     private bool _isDisposed;
+
+    /// <summary>Whether the application has the copy instead of the current settings, which it rejects.</summary>
+    private volatile bool _usesCopy;
+
     private volatile string _lastFailure = "";
     private volatile string? _staleness;
     private volatile string? _rejection;
@@ -82,12 +85,22 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
         }
     }
 
+    /// <summary>Checks the settings against the application's options, now and at every change.</summary>
+    public void CheckWith(IReadOnlyList<Action> binders)
+    {
+        Binders = binders;
+        if (_current is { } settings && (_usesCopy || FindError(settings) is not null))
+        {
+            Apply(settings, isStartup: true, isOutdated: () => _isDisposed || !ReferenceEquals(settings, _current));
+        }
+    }
+
     /// <summary>Saves the settings from startup, if the running application accepts them.</summary>
     public void Confirm()
     {
         if (_writer?.EndTrial() is { } settings)
         {
-            _writer.Save(settings, Announce());
+            _writer.Save(settings, Announce(null));
         }
     }
 
@@ -275,7 +288,7 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
             _writer?.SetAside();
         }
 
-        Apply(next, isFirst, stop);
+        Apply(next, _current is null, () => stop.IsCancellationRequested || (isFirst && next.Matches(_current)));
         return next.Conflict is { } conflict ? $"{Subject} {conflict}" : null;
     }
 
@@ -297,52 +310,64 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
         }
     }
 
-    /// <summary>Makes a snapshot the current settings, unless its mirror has been replaced.</summary>
+    /// <summary>Makes a snapshot the current settings. If it is rejected at startup, the copy stands in.</summary>
     /// <exception cref="InvalidDataException">The keys are not valid settings.</exception>
-    private void Apply(SettingsSnapshot settings, bool isFirst, CancellationToken stop)
+    private void Apply(SettingsSnapshot settings, bool isStartup, Func<bool> isOutdated)
     {
-        bool isStartup;
+        string? invalid = FindError(settings);
+        bool mayUseCopy = isStartup || _usesCopy;
+        string? error = invalid ?? (mayUseCopy ? _copy?.FindRejection(settings, Binders.Count > 0) : null);
+        SettingsSnapshot? good =
+            error is not null && mayUseCopy && _copy?.TryRead() is { } copy && FindError(copy) is null ? copy : null;
         lock (_gate)
         {
-            if (stop.IsCancellationRequested || (isFirst && settings.Matches(_current)))
+            if (isOutdated())
             {
                 return;
             }
 
-            Data = _source.Convert(settings.Entries);
-            isStartup = _current is null;
-            _current = settings;
+            Data = _source.Convert((good ?? settings).Entries);
+            (_current, _usesCopy) = (settings, good is not null);
             _writer?.OnApplied(settings);
         }
 
-        bool isAccepted = Announce();
+        bool isAccepted = Announce(error, good is null ? "" : $" It uses {_copy!.FilePath} until you correct that.");
         if (isAccepted && isStartup)
         {
             _writer?.SaveFromStartup(settings, Confirm);
         }
         else
         {
-            _writer?.Save(settings, isAccepted);
+            _writer?.Save(settings, isAccepted, isByOptions: invalid is not null);
         }
     }
 
-    /// <summary>Notifies the listeners, and returns whether all of them accept the current settings.</summary>
-    private bool Announce()
+    private string? FindError(SettingsSnapshot settings) => Binders.Count == 0 ? null : FindError(
+        _source.Convert(settings.Entries),
+        _copy?.TryRead() is { Entries.Count: > 0 } copy ? _source.Convert(copy.Entries).Keys : Data.Keys);
+
+    /// <summary>Notifies the listeners, and returns whether the application accepts the current settings.</summary>
+    private bool Announce(string? error, string consequence = "")
     {
         try
         {
             OnReload();
-            _rejection = null;
-            return true;
         }
         catch (Exception e)
         {
             // A listener such as IOptionsMonitor could not bind a value. As with a JSON file, the value stays in the
             // configuration and later changes still arrive. It is not saved as the last good copy.
-            string problem = $"{Subject} has a change that the application rejects: {e.GetBaseException().Message}";
-            _rejection = problem;
-            Problems.Add(problem);
-            return false;
+            error ??= e.GetBaseException().Message;
         }
+
+        string? problem = _rejection = error is null
+            ? null
+            : $"{Subject} has a change that the application rejects: {error.TrimEnd('.')}.{consequence}";
+        if (problem is not null)
+        {
+            Problems.Add(problem);
+        }
+
+        return problem is null;
     }
 }

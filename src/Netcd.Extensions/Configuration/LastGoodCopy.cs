@@ -60,23 +60,33 @@ internal sealed partial class LastGoodCopy(string path, EtcdConfigurationSource 
 
     /// <summary>Records settings that the application has rejected, so that its next run knows.</summary>
     /// <inheritdoc cref="Write" path="/exception"/>
-    public void Reject(SettingsSnapshot settings)
+    public void Reject(SettingsSnapshot settings, bool isByOptions)
     {
         // The earliest record has the fewest unrelated changes.
         if (!IsRejected(settings))
         {
-            Replace(RejectedPath, settings);
+            Replace(RejectedPath, settings, isByOptions);
         }
     }
 
-    /// <summary>Returns whether the settings still contain the change that was rejected.</summary>
-    public bool IsRejected(SettingsSnapshot settings) =>
-        TryRead() is { } good && TryRead(RejectedPath) is { } rejected
-        && Differences(good, rejected).ToArray() is [_, ..] suspects
-        && !Differences(rejected, settings).Intersect(suspects).Any();
+    /// <summary>Describes the recorded rejection that still applies to the settings, or returns null.</summary>
+    /// <param name="settings">The settings.</param>
+    /// <param name="optionsAccept">
+    /// Whether the application's options accept them now, as those of a newer version may. That overrules only a
+    /// rejection by the options, because other listeners cannot be asked.
+    /// </param>
+    public string? FindRejection(SettingsSnapshot settings, bool optionsAccept) =>
+        IsRejected(settings) && !(optionsAccept && TryParse(RejectedPath) is { IsRejectedByOptions: true })
+            ? $"It is recorded in {RejectedPath}. If it is valid now, delete that file and restart."
+            : null;
 
     /// <summary>Returns whether there is a usable copy with other settings.</summary>
     public bool DiffersFrom(SettingsSnapshot settings) => TryRead() is { } good && Differences(good, settings).Any();
+
+    private bool IsRejected(SettingsSnapshot settings) =>
+        TryRead() is { } good && TryRead(RejectedPath) is { } rejected
+        && Differences(good, rejected).ToArray() is [_, ..] suspects
+        && !Differences(rejected, settings).Intersect(suspects).Any();
 
     private static IEnumerable<string> Differences(SettingsSnapshot one, SettingsSnapshot other) =>
         one.Entries.Keys.Union(other.Entries.Keys)
@@ -125,7 +135,7 @@ internal sealed partial class LastGoodCopy(string path, EtcdConfigurationSource 
         && content.Entries.Keys.All(
             key => source.IsFile ? key == source.Key : key.StartsWith(source.Key, StringComparison.Ordinal));
 
-    private void Replace(string target, SettingsSnapshot settings)
+    private void Replace(string target, SettingsSnapshot settings, bool isRejectedByOptions = false)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
 
@@ -142,7 +152,7 @@ internal sealed partial class LastGoodCopy(string path, EtcdConfigurationSource 
             using (var file = new FileStream(next, options))
             {
                 var sorted = settings.Entries.OrderBy(static entry => entry.Key, StringComparer.Ordinal).ToDictionary();
-                var content = new Content(source.Key, Namespace, settings.Revision, sorted);
+                var content = new Content(source.Key, Namespace, settings.Revision, sorted, isRejectedByOptions);
                 JsonSerializer.Serialize(file, content, Json.Default.Content);
                 file.Flush(flushToDisk: true);
             }
@@ -155,7 +165,12 @@ internal sealed partial class LastGoodCopy(string path, EtcdConfigurationSource 
         }
     }
 
-    private sealed record Content(string? Source, string? Namespace, long Revision, Dictionary<string, string> Entries);
+    private sealed record Content(
+        string? Source,
+        string? Namespace,
+        long Revision,
+        Dictionary<string, string> Entries,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool IsRejectedByOptions = false);
 
     [JsonSourceGenerationOptions(WriteIndented = true)]
     [JsonSerializable(typeof(Content))]
