@@ -1,6 +1,6 @@
 // Uses a cluster through Node's etcd3, and prints the lines that ClientProgram reads.
 // Usage: node_client.mjs NAME URL,...
-import { once } from 'node:events';
+import { EventEmitter, once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Etcd3 } from 'etcd3';
 import { ConnectionPool } from 'etcd3/lib/connection-pool.js';
@@ -9,7 +9,14 @@ const [name, urls] = process.argv.slice(2);
 
 // With a fixed order, the client begins at its last host, so the streams below are opened at the first URL.
 ConnectionPool.deterministicOrder = true;
-const client = new Etcd3({ hosts: urls.split(',').reverse() });
+const calls = new EventEmitter();
+const client = new Etcd3({
+  hosts: urls.split(',').reverse(),
+  defaultCallOptions: ({ service }) => {
+    calls.emit(service);
+    return {};
+  },
+});
 const limit = () => ({ deadline: Date.now() + 5000 });
 
 function report(operation, started, error) {
@@ -37,9 +44,8 @@ const campaign = client.election(`node-${name}`, 60).campaign(name);
 campaign.on('elected', () => report('waiter', Date.now()));
 campaign.on('error', (error) => report('waiter', Date.now(), error));
 
-// The campaign opens its watch right after this event, and so before the response to another call.
-await once(campaign, '_isWaiting');
-await client.get('counter');
+// The campaign has a watch stream of its own.
+await once(calls, 'Watch');
 ConnectionPool.deterministicOrder = false;
 
 repeat('put', () => client.put('counter').value('value').options(limit()).exec());
