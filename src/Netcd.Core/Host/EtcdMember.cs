@@ -23,7 +23,6 @@ using Netcd.Core.State.Mvcc;
 using Netcd.Core.State.Watch;
 using Netcd.Primitives;
 using Netcd.Raft;
-using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Core.Host;
 

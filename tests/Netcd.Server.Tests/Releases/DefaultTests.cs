@@ -28,5 +28,5 @@ public sealed class DefaultTests
     [InlineData("3.6", "write-only-skip-check", "write-only-skip-check")]
     [InlineData("3.5", "gone", "gone")]
     public void The_v2_store_is_further_gone_since_3_6(string line, string setting, string stage) =>
-        Assert.Equal(stage, ReleaseDefaults.V2Deprecation(new EtcdOptions { V2 = new V2Options { Deprecation = setting } }, EtcdRelease.Parse(line)!));
+        Assert.Equal(stage, Core.Bootstrap.ReleaseChoice.V2Stage(setting, EtcdRelease.Parse(line)!));
 }
