@@ -33,6 +33,36 @@ internal static class OrphanedWaiterCleanup
         Repeat.IfLate,
         cancellation);
 
+    /// <summary>Deletes the keys that a lease has released, and that a restore has brought back.</summary>
+    /// <exception cref="RpcException">It failed.</exception>
+    public static async Task DeleteRestoredAsync(EtcdClient client, LeaseHandle lease)
+    {
+        EtcdBytes ending = $"/{lease.Id:x}";
+        LeaseTimeToLiveResponse attached =
+            await client.Leases.TimeToLiveAsync(lease.Id, keys: true, lease.Lost).ConfigureAwait(false);
+        foreach (EtcdBytes key in attached.Keys.Where(name => name.Span.EndsWith(ending.Bytes.Span)))
+        {
+            using IDisposable? turn =
+                await lease.Places.Creation.EnterAsync(key, Timeout.InfiniteTimeSpan, lease.Lost).ConfigureAwait(false);
+            RangeResponse found = await client.Kv.GetAsync(key, cancellation: lease.Lost).ConfigureAwait(false);
+            if (found.Kvs is not [var pair])
+            {
+                continue;
+            }
+
+            bool? wasReleased = lease.Places.WasReleased(key, pair.CreateRevision);
+            if (wasReleased == true)
+            {
+                await DeleteAsync(client, key, pair.CreateRevision, lease.Lost).ConfigureAwait(false);
+            }
+            else if (wasReleased is null && pair.Value.IsEmpty)
+            {
+                // It may also be a lock that is held through another API, whose holder must learn of its end.
+                await lease.DisposeAsync().ConfigureAwait(false);
+            }
+        }
+    }
+
     private static async Task GuardAsync(EtcdClient client, EtcdBytes key, LeaseHandle lease)
     {
         var pause = new Backoff(client.Options.Clock);

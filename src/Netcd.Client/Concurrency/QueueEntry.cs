@@ -52,7 +52,8 @@ internal sealed class QueueEntry
         try
         {
             place = await CreateAsync(place, value, isShared, cancellation).ConfigureAwait(false);
-            lease.Places.Track(key, place.DeleteIfDetachedAsync);
+            lease.Places.Track(key, place.Revision, place.DeleteIfDetachedAsync);
+            lease.OnReconnected ??= () => OrphanedWaiterCleanup.DeleteRestoredAsync(client, lease);
         }
         catch (RpcException e) when (e.Code == RpcStatusCode.NotFound)
         {

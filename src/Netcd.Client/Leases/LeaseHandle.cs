@@ -41,6 +41,9 @@ public sealed class LeaseHandle : IAsyncDisposable
     /// <summary>Queues that this lease stands in.</summary>
     internal QueueKeyUsage Places { get; } = new();
 
+    /// <summary>A cleanup to run when a renewal may have reached a restored cluster.</summary>
+    internal Func<Task>? OnReconnected { get; set; }
+
     /// <summary>Whether the lease was given up without word from the cluster, which may be unreachable.</summary>
     internal bool IsAbandoned => _lost.IsCancellationRequested && !_isGone;
 
@@ -130,6 +133,7 @@ public sealed class LeaseHandle : IAsyncDisposable
         try
         {
             TimeSpan granted = TimeToLive;
+            (int Openings, ulong? Term) peer = default;
             while (granted > TimeSpan.Zero)
             {
                 asked = _clock.GetTimestamp();
@@ -141,6 +145,10 @@ public sealed class LeaseHandle : IAsyncDisposable
                     Interlocked.Exchange(ref _granted, granted.Ticks);
                     Interlocked.Exchange(ref _renewed, asked);
                     expiry.CancelAfter(Timeouts.Clamp(Left(granted, asked)));
+
+                    // A proxy keeps the stream open, so the term counts too.
+                    (var before, peer) = (peer, (_stream.Openings, renewed.Header?.RaftTerm));
+                    _ = peer != before && OnReconnected is { } cleanup ? _leases.CleanUpAsync(cleanup) : null;
                     await Task.Delay(Timeouts.Clamp(granted) / 3, _clock, ended.Token).ConfigureAwait(false);
                 }
             }

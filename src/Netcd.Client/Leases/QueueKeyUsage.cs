@@ -6,9 +6,13 @@ namespace Netcd.Client.Leases;
 /// </summary>
 internal sealed class QueueKeyUsage
 {
+    private const int MaxRemembered = 10_000;
+
     private readonly Dictionary<EtcdBytes, int> _users = [];
+    private readonly Dictionary<EtcdBytes, long> _created = [];
     private readonly HashSet<EtcdBytes> _guarded = [];
     private readonly Dictionary<EtcdBytes, Func<Task>> _deletions = [];
+    private long _forgottenUpTo;
 
     /// <summary>Only one at a time creates a key.</summary>
     public LocalQueues Creation { get; } = new();
@@ -61,12 +65,32 @@ internal sealed class QueueKeyUsage
         }
     }
 
-    /// <summary>Records how to delete a key in use if a put has detached it from the lease.</summary>
-    public void Track(EtcdBytes key, Func<Task> deleteIfDetached)
+    /// <summary>Records a key's create revision, and how to delete it if a put detaches it from the lease.</summary>
+    public void Track(EtcdBytes key, long revision, Func<Task> deleteIfDetached)
     {
         lock (_users)
         {
-            _deletions[key] = deleteIfDetached;
+            if (_created.Count >= MaxRemembered + _users.Count)
+            {
+                foreach (EtcdBytes released in _created.Keys.Except(_users.Keys).ToArray())
+                {
+                    _created.Remove(released, out long created);
+                    _forgottenUpTo = Math.Max(_forgottenUpTo, created);
+                }
+            }
+
+            (_created[key], _deletions[key]) = (revision, deleteIfDetached);
+        }
+    }
+
+    /// <summary>Returns whether the key with this create revision was released, or null if that is forgotten.</summary>
+    public bool? WasReleased(EtcdBytes key, long revision)
+    {
+        lock (_users)
+        {
+            return _created.TryGetValue(key, out long last) ? revision < last || (revision == last && !Has(key))
+                : revision <= _forgottenUpTo ? null
+                : false;
         }
     }
 

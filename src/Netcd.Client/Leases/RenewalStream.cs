@@ -15,6 +15,9 @@ internal sealed class RenewalStream(CallRunner calls)
     private int _openings;
     private volatile int _responses;
 
+    /// <summary>How often the stream has been opened.</summary>
+    public int Openings => Volatile.Read(ref _openings);
+
     /// <inheritdoc/>
     protected override bool IsUsed => _users > 0;
 

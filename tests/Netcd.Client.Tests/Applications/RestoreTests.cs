@@ -92,6 +92,28 @@ public sealed class RestoreTests : IAsyncLifetime
         Assert.False(session.Lost.IsCancellationRequested);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_released_lock_that_returns_is_deleted_and_other_keys_of_its_lease_stay(bool isHeldAgain)
+    {
+        await using IEtcdSession session = await _etcd.OpenSessionAsync(TimeSpan.FromSeconds(9));
+        await _direct.Leases.GrantAsync(600, session.LeaseId);
+        var leased = new PutOptions { LeaseId = session.LeaseId };
+        await using HeldLock kept = await session.LockAsync("kept");
+        HeldLock released = await session.LockAsync("released");
+        await _direct.PutAsync(kept.Key, "", leased);
+        await _direct.PutAsync(released.Key, "", leased);
+        await _direct.PutAsync($"a-worker/{session.LeaseId:x}", "", leased);
+        await released.DisposeAsync();
+        await using HeldLock? again = isHeldAgain ? await session.LockAsync("released") : null;
+
+        await RestoreAsync();
+
+        await using HeldLock other = await Soon.Async(_direct.LockAsync("released"));
+        Assert.Equal(2, (await _direct.Leases.TimeToLiveAsync(session.LeaseId, keys: true)).Keys.Count);
+    }
+
     [Fact]
     public async Task A_reconnect_to_the_same_history_disturbs_nothing()
     {
