@@ -60,7 +60,18 @@ metadata:
     app.kubernetes.io/name: netcd
     app.kubernetes.io/instance: "etcd"
 ---
-# With --statefulset, the leader reads the number of replicas and evicts outdated pods.
+# Once the cluster has formed, its leader sets ETCD_INITIAL_CLUSTER_STATE here, so that no pod starts an empty one.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: etcd-formed
+  namespace: "data"
+  labels:
+    app: "etcd"
+    app.kubernetes.io/name: netcd
+    app.kubernetes.io/instance: "etcd"
+---
+# With --statefulset, the leader reads the replicas, evicts outdated pods, and records that the cluster has formed.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -83,6 +94,10 @@ rules:
     resources: [pods/eviction]
     resourceNames: [etcd-0, etcd-1, etcd-2, etcd-3, etcd-4]
     verbs: [create]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [etcd-formed]
+    verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -230,7 +245,8 @@ spec:
             - --auto-compaction-retention=1h
             - --quota-backend-bytes=8589934592
           envFrom:
-            # Exists only after a restore, and keeps the members from starting an empty cluster.
+            # These keep the members from starting an empty cluster. The second exists only after a restore.
+            - configMapRef: { name: etcd-formed, optional: true }
             - configMapRef: { name: etcd-restore, optional: true }
           env:
             - name: MEMBER

@@ -13,7 +13,8 @@ public sealed partial class KubernetesTests
     [InlineData("static-pod.yaml", "Pod")]
     [InlineData(
         "cluster.yaml",
-        "Namespace NetworkPolicy PodDisruptionBudget ServiceAccount Role RoleBinding Service Service StatefulSet")]
+        "Namespace NetworkPolicy PodDisruptionBudget ServiceAccount ConfigMap Role RoleBinding Service Service "
+        + "StatefulSet")]
     public void Every_field_is_one_that_kubernetes_has(string file, string kinds) =>
         Assert.Equal(kinds, string.Join(' ', Read(file).Select(static o => o.Kind)));
 

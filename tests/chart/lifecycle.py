@@ -133,6 +133,25 @@ class Lifecycle:
         self._upgrade("replicas=3,restore.from=")
         self._settle(3)
 
+    def lose_all_volumes_and_install_again(self) -> None:
+        self._upgrade("replicas=0")
+        self.release = "lost"
+        self._install("replicas=3")
+        self._settle(3)
+        self._until("the cluster is recorded", lambda: self.api.request("GET", "configmaps/lost-formed").get("data"))
+        self._upgrade("replicas=0")
+        self._delete_volumes()
+        self._upgrade("replicas=3")
+        logs = [pathlib.Path(f"lost-{ordinal}.log") for ordinal in range(3)]
+        self._until("all members wait", lambda: all(log.read_text().count("waiting to join") > 1 for log in logs))
+        assert not self.node.ready(self.release), "an empty cluster has started"
+
+        self.api.helm("uninstall", self.release)
+        self._delete_volumes()
+        self.api.kubectl("delete", "secret", "lost-server", "lost-peer")
+        self._install("replicas=3")
+        self._settle(3)
+
     def run_the_kubectl_commands_of_doctor(self):
         (source,) = pathlib.Path(__file__).resolve().parents[2].glob("src/**/KubernetesChecks.cs")
         commands = re.findall(r'"(kubectl .*)"', source.read_text())
@@ -143,6 +162,10 @@ class Lifecycle:
     def check_writes(self):
         (lost,) = self._until("the keys are read", lambda: [self.load.lost(self.release)])
         assert not lost, f"{len(lost)} acknowledged writes are lost"
+
+    def _delete_volumes(self) -> None:
+        self._until("all pods are gone", lambda: not self.node.listed)
+        self.api.kubectl("delete", "pvc", f"--selector=app={self.release}")
 
     def _install(self, values, chart=CHART):
         create_secrets(self.api, self.release)
@@ -211,6 +234,7 @@ def run_under_load(test):
         writes = f"{len(test.load.acknowledged)} writes acknowledged, {test.load.failed} failed, none lost"
         print(f"{step.__name__}: {time.monotonic() - began:.0f} s; {writes}", flush=True)
     assert test.load.acknowledged, "no write was acknowledged"
+    test.lose_all_volumes_and_install_again()
 
 
 def main():

@@ -108,7 +108,7 @@ class Pod:
         for source in container.get("envFrom", []):
             query = f"configmaps?fieldSelector=metadata.name={source['configMapRef']['name']}"
             for found in self.api.request("GET", query)["items"]:
-                variables |= found["data"]
+                variables |= found.get("data", {})
         for variable in container.get("env", []):
             if secret := variable.get("valueFrom", {}).get("secretKeyRef"):
                 entries = self.api.request("GET", f"secrets/{secret['name']}")["data"]

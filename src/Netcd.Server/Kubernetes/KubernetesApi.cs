@@ -44,6 +44,11 @@ internal sealed class KubernetesApi : IDisposable
         return SendAsync("api/v1", $"pods/{pod.Name}/eviction", eviction, cancellation);
     }
 
+    /// <summary>Sets an entry of a ConfigMap, if that exists.</summary>
+    /// <exception cref="IOException">The request failed.</exception>
+    public Task SetEntryAsync(string map, string key, string value, CancellationToken cancellation) => SendAsync(
+        "api/v1", $"configmaps/{map}", $$"""{ "data": { "{{key}}": "{{value}}" } }""", cancellation, isPatch: true);
+
     /// <inheritdoc/>
     public void Dispose() => _http?.Dispose();
 
@@ -71,16 +76,18 @@ internal sealed class KubernetesApi : IDisposable
         };
     }
 
-    private async Task<JsonElement?> SendAsync(string group, string path, string? body, CancellationToken cancellation)
+    private async Task<JsonElement?> SendAsync(
+        string group, string path, string? body, CancellationToken cancellation, bool isPatch = false)
     {
         try
         {
             IsUnavailable = false;
             _http ??= Connect();
             string scope = (await File.ReadAllTextAsync(Account + "namespace", cancellation)).Trim();
-            HttpMethod method = body is null ? HttpMethod.Get : HttpMethod.Post;
+            HttpMethod method = body is null ? HttpMethod.Get : isPatch ? HttpMethod.Patch : HttpMethod.Post;
+            string type = isPatch ? "application/merge-patch+json" : "application/json";
             using var request = new HttpRequestMessage(method, $"{group}/namespaces/{scope}/{path}");
-            request.Content = body is null ? null : new StringContent(body, Encoding.UTF8, "application/json");
+            request.Content = body is null ? null : new StringContent(body, Encoding.UTF8, type);
 
             // The kubelet replaces the token before it expires.
             string token = await File.ReadAllTextAsync(Account + "token", cancellation);

@@ -8,12 +8,14 @@ namespace Netcd.Server.Kubernetes;
 
 /// <summary>
 /// Implements <c>--statefulset</c>. While this member leads, it removes the members beyond the StatefulSet's replicas
-/// and replaces outdated pods, one at a time. If the API server does not respond, it changes nothing.
+/// and replaces outdated pods, one at a time. It also records that the cluster has formed. If the API server does not
+/// respond, it changes nothing.
 /// </summary>
 internal sealed class StatefulSetKeeper(string name, EtcdMember member, ILog log)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan TransferTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RecordInterval = TimeSpan.FromMinutes(1);
 
     // The chart's termination grace period is longer than this.
     private static readonly TimeSpan RemovalTimeout = TimeSpan.FromSeconds(90);
@@ -21,6 +23,8 @@ internal sealed class StatefulSetKeeper(string name, EtcdMember member, ILog log
     private readonly TaskCompletionSource _stopping = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _running = Task.CompletedTask;
     private string? _lastError;
+    private long? _recordedAt;
+    private bool _cannotRecord;
 
     /// <summary>Starts the background work.</summary>
     public void Start() => _running = Task.Run(RunAsync).Observe(log, "StatefulSet keeper");
@@ -42,6 +46,7 @@ internal sealed class StatefulSetKeeper(string name, EtcdMember member, ILog log
         {
             if (member.Raft.View.IsLeader)
             {
+                await RecordFormationAsync(api);
                 await StepAsync(api);
             }
         }
@@ -71,6 +76,38 @@ internal sealed class StatefulSetKeeper(string name, EtcdMember member, ILog log
 
             await Task.WhenAny(member.Removed, Task.Delay(Interval / 4));
         }
+    }
+
+    /// <summary>
+    /// Forbids a bootstrap through the ConfigMap from which the pods take their variables, because that outlives their
+    /// volumes. It is repeated in case the ConfigMap has been replaced.
+    /// </summary>
+    private async Task RecordFormationAsync(KubernetesApi api)
+    {
+        if (_recordedAt is { } last && TimeProvider.System.GetElapsedTime(last) < RecordInterval)
+        {
+            return;
+        }
+
+        try
+        {
+            await api.SetEntryAsync(name + "-formed", "ETCD_INITIAL_CLUSTER_STATE", "existing", default);
+            _cannotRecord = false;
+        }
+        catch (IOException e)
+        {
+            if (!_cannotRecord)
+            {
+                log.Warn(
+                    "cannot record that the cluster has formed, so pods that lose their volumes may start an empty "
+                    + "one; let the service account patch the ConfigMap",
+                    [("configmap", name + "-formed"), ("error", e.Message)]);
+            }
+
+            _cannotRecord = true;
+        }
+
+        _recordedAt = api.IsUnavailable ? null : TimeProvider.System.GetTimestamp();
     }
 
     /// <summary>Reads the StatefulSet and, on the leader, makes at most one change.</summary>

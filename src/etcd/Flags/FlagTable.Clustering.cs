@@ -96,7 +96,8 @@ internal static partial class FlagTable
             { Set = Into.Member((o, v) => o with { AutoJoin = v.IsTrue }) },
         new("statefulset", FlagKind.String, "", FlagGroup.Clustering,
             "Name of the Kubernetes StatefulSet that runs this member. The leader removes surplus members when the "
-            + "StatefulSet is scaled down, and replaces outdated pods one at a time.")
+            + "StatefulSet is scaled down, replaces outdated pods one at a time, and forbids another bootstrap "
+            + "through the ConfigMap NAME-formed.")
             { Set = Into.Cluster((o, v) => o with { StatefulSet = v.Text }) },
         new("auto-compaction-retention", FlagKind.String, "0", FlagGroup.Clustering,
             "Amount of history that automatic compaction keeps (0 disables automatic compaction). In periodic mode, "

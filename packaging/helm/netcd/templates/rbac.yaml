@@ -12,7 +12,7 @@ metadata:
     {{- toYaml . | nindent 4 }}
   {{- end }}
 ---
-# With --statefulset, the leader reads the number of replicas and evicts outdated pods.
+# With --statefulset, the leader reads the replicas, evicts outdated pods, and records that the cluster has formed.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -30,6 +30,10 @@ rules:
     resources: [pods/eviction]
     resourceNames: [{{ join ", " $pods }}]
     verbs: [create]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [{{ $name }}-formed]
+    verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

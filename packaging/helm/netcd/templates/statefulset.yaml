@@ -96,7 +96,8 @@ spec:
             {{- toYaml . | nindent 12 }}
             {{- end }}
             {{- if not (hasKey $flags "initial-cluster-state") }}
-            # Exists only after a restore, and keeps the members from starting an empty cluster.
+            # These keep the members from starting an empty cluster. The second exists only after a restore.
+            - configMapRef: { name: {{ $name }}-formed, optional: true }
             - configMapRef: { name: {{ $name }}-restore, optional: true }
             {{- end }}
           env:
