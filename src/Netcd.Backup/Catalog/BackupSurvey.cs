@@ -5,7 +5,7 @@ using Netcd.Telemetry.Logging;
 
 namespace Netcd.Backup.Catalog;
 
-/// <summary>Looks for the keys of a cluster in the backup location, before a member bootstraps that cluster.</summary>
+/// <summary>Looks for keys in the backup location, before a member bootstraps a cluster.</summary>
 /// <param name="store">The location.</param>
 /// <param name="world">Runs the attempts of a real start. It is null for a dry run, which makes only one.</param>
 /// <param name="log">Receives each failure.</param>
@@ -14,20 +14,20 @@ internal sealed class BackupSurvey(IBackupStore store, IWorld? world, ILog log) 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
     /// <summary>Repeats the listing until it succeeds, because a store that is down may have the data.</summary>
-    public async Task<ulong[]> FindRecordersAsync(ulong cluster, CancellationToken cancellation)
+    public async Task<ulong[]> FindRecordersAsync(CancellationToken cancellation)
     {
         while (world is not null)
         {
             try
             {
-                Task<ulong[]> listing = world.RunAsync("backup survey", () => Read(cluster));
+                Task<ulong[]> listing = world.RunAsync("backup survey", Read);
                 await listing.WaitOrCancelAsync(cancellation);
                 return await listing;
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
                 log.Warn(
-                    "waiting for the backup location, which must not have this cluster's data if it is bootstrapped; "
+                    "waiting for the backup location, which must have no keys if a cluster is bootstrapped; "
                     + "correct the location, or remove --backup-to",
                     [("location", store.Location), ("error", e.Message)]);
             }
@@ -35,13 +35,13 @@ internal sealed class BackupSurvey(IBackupStore store, IWorld? world, ILog log) 
             await Task.Delay(RetryDelay, world.Clock, cancellation);
         }
 
-        return Read(cluster);
+        return Read();
     }
 
-    private ulong[] Read(ulong cluster) =>
+    private ulong[] Read() =>
     [
         .. TimelineId.AllIn(store)
-            .Where(id => id.ClusterId == cluster && TimelineExtent.Of(Timeline.Read(store, id)).Revision > 1)
+            .Where(id => TimelineExtent.Of(Timeline.Read(store, id)).Revision > 1)
             .Select(static id => id.MemberId),
     ];
 }

@@ -45,8 +45,8 @@ internal sealed class NewClusterCheck(
 
     public async Task<string?> EarlierBackupAsync()
     {
-        if (Backups is null
-            || await Backups.FindRecordersAsync(cluster.ClusterId, cancellation) is not [_, ..] recorders)
+        // A restored, grown or moved cluster has another ID than its flags give, so any keys count.
+        if (Backups is null || await Backups.FindRecordersAsync(cancellation) is not [_, ..] recorders)
         {
             return null;
         }
@@ -58,10 +58,9 @@ internal sealed class NewClusterCheck(
             AssumesPeers || (other is { Standing: not PeerStanding.Empty } && other.ClusterId == cluster.ClusterId));
         return IsLate ? null
             : $"refusing to bootstrap an empty cluster: {options.DataDirectory} has no data, but the backup location "
-                + $"has keys of cluster {cluster.ClusterId:x}. Check that the volume is mounted"
+                + "has keys. Check that the volume is mounted"
                 + (_others.IsEmpty ? "" : ", and start any members that still have their data first")
                 + $". If all data is lost, run `etcdutl restore {options.BackupArguments} "
-                + $"{RecoveryAdvice.RestoreFlags(options)}`. For a new cluster, set another --initial-cluster-token "
-                + "or --backup-to";
+                + $"{RecoveryAdvice.RestoreFlags(options)}`. For a new cluster, set another --backup-to";
     }
 }

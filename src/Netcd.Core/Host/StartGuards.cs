@@ -60,7 +60,7 @@ internal static class StartGuards
             ForgetfulVoter) { NewCluster = static c => c.AlreadyBootstrappedAsync() },
         new("awaited-as-joiner", "a running cluster has added a member at this address",
             "a second cluster serves there") { NewCluster = static c => c.AwaitedAsJoinerAsync() },
-        new("earlier-backup", "the backup location has keys of this cluster",
+        new("earlier-backup", "the backup location has keys",
             "an empty cluster replaces a lost volume") { NewCluster = static c => c.EarlierBackupAsync() },
 
         // ClusterFormation applies these while it joins a running cluster.

@@ -33,7 +33,8 @@ public sealed class FoundingTests : IAsyncLifetime
         Directory.Delete(server.DataDirectory, recursive: true);
 
         string refusal = await RefusalAsync(Member(0, 1, Backup));
-        Assert.Equal("", Errors(Member(0, 1, [.. Backup, "--initial-cluster-token=other"])));
+        Assert.Contains("refusing to bootstrap", Errors(Member(0, 1, [.. Backup, "--initial-cluster-token=other"])));
+        Assert.Equal("", Errors(Member(0, 1, ["--backup-to", _files["other"]])));
         Assert.Equal(0, OwnUtl.Run(Advice.CommandIn(refusal, "restore").Split(' ')[1..]).ExitCode);
 
         Assert.Equal("k\nv\n", Run(await StartAsync(Member(0, 1, Backup)), "get", "k"));
