@@ -87,6 +87,9 @@ public sealed record RaftConfig
     /// </summary>
     public bool PreVote { get; init; }
 
+    /// <summary>The lowest term for which this member campaigns. Raft may skip terms.</summary>
+    public ulong MinTerm { get; init; }
+
     /// <summary>How the leader ensures that reads are linearizable.</summary>
     public ReadOnlyOption ReadOnlyOption { get; init; }
 

@@ -10,8 +10,8 @@ internal static class SnapshotRestoreFlags
     /// <summary>What the help of snapshot restore says about its defaults.</summary>
     public const string Description =
         """
-        For the data of Kubernetes, it raises the revision and marks the history as compacted, unless you give
-        --bump-revision. For a member's database, it includes the writes that are only in the WAL beside the file.
+        It raises the revision and marks the history as compacted, unless you give --bump-revision. For a member's
+        database, it includes the v2 keys and the writes that are only in the WAL beside the file.
         """;
 
     private static readonly Flag DataDirectory = Flag.Text("data-dir", "data directory to create (default: NAME.etcd)");
@@ -29,8 +29,8 @@ internal static class SnapshotRestoreFlags
             "peer URLs of the restored member, comma-separated", "http://localhost:2380"),
         Flag.Text("name", "name of the restored member", "default"),
         new("bump-revision", FlagKind.UInt64, "0",
-            "amount by which to increase the latest revision; if not given, 1000000000 where the description says "
-            + "so (0 keeps the revisions and the history)"),
+            "exact amount by which to increase the latest revision, instead of passing all revisions that clients may "
+            + "have seen (0 keeps the revisions and the history)"),
         Flag.Switch("mark-compacted",
             "mark all revisions before the new latest revision as compacted (required with --bump-revision)"),
     ];

@@ -11,14 +11,15 @@ namespace Netcd.Core.Api;
 /// Their clients have seen changes that the restore undid, and would also miss the next ones. A compaction is the one
 /// error on which every client reads its keys again. Other clusters accept future revisions, as etcd does.
 /// </remarks>
-internal sealed class FutureWatchCheck(WatchHub hub, ReadIndexQueue reads, MemberTasks tasks, TimeProvider clock)
+internal sealed class FutureWatchCheck(
+    WatchHub hub, ReadIndexQueue reads, Func<bool> isRestored, MemberTasks tasks, TimeProvider clock)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Checks a new watcher in the background.</summary>
     public void Begin(Watcher watcher)
     {
-        if (hub.IsAhead(watcher))
+        if (isRestored() && hub.IsAhead(watcher))
         {
             tasks.Run("future watch check", stopping => CheckAsync(watcher, stopping));
         }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Netcd.Core.Replication.Consensus;
 using Netcd.Core.Runtime.World;
+using Netcd.Protocol.Errors;
 
 namespace Netcd.Core.Api;
 
@@ -21,7 +22,7 @@ internal sealed class TokenWaits(AppliedIndex applied, RaftLoop raft, TimeSpan l
     /// <summary>Returns whether an entry has yet to be applied.</summary>
     public bool MustWait(ulong entry) => entry > applied.Value;
 
-    /// <summary>Waits until an entry is applied or the time limit passes.</summary>
+    /// <summary>Waits until an entry is applied, is known not to exist, or the time limit passes.</summary>
     public ValueTask WaitAsync(ulong entry)
     {
         if (!MustWait(entry) || entry > raft.CommitIndex + Reach)
@@ -33,7 +34,17 @@ internal sealed class TokenWaits(AppliedIndex applied, RaftLoop raft, TimeSpan l
     }
 
     /// <summary>After a timeout, the token is still unknown, so the request is rejected as usual.</summary>
-    private async ValueTask LimitedAsync(Task arrived) => await arrived.WaitAtMostAsync(limit, clock);
+    private async ValueTask LimitedAsync(Task arrived) =>
+        await arrived.WaitOrAsync(CatchUpAsync(arrived)).WaitAtMostAsync(limit, clock);
+
+    /// <summary>A token from before a restore may name a future entry. A read barrier reveals that.</summary>
+    private async Task CatchUpAsync(Task arrived)
+    {
+        if (await raft.Reads.WaitAsync() != EtcdError.None)
+        {
+            await arrived.WaitAtMostAsync(limit, clock);
+        }
+    }
 
     private Task Begin(ulong entry)
     {

@@ -68,6 +68,9 @@ internal sealed record MemberOptions
     /// <summary><c>--force-new-cluster</c>: existing data becomes a cluster of this member alone.</summary>
     public bool ForceNewCluster { get; init; }
 
+    /// <summary>Whether a forced start leaves the revision alone, because it only prepares a restore.</summary>
+    public bool KeepsRevisions { get; init; }
+
     /// <summary>
     /// <c>--take-over-from</c>: the hexadecimal IDs of lost members, separated by commas. The other members remove them
     /// without a quorum, once all of them run with this setting. It has no effect after that.

@@ -1,11 +1,14 @@
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.Runtime.World;
 using Netcd.Core.State.Backend;
 using Netcd.Core.State.Membership;
+using Netcd.Core.State.Mvcc;
 using Netcd.Core.State.V2;
 using Netcd.Primitives;
+using Netcd.Protocol.Codec;
 using Netcd.Raft;
 using Netcd.Storage;
 using Netcd.Storage.Bolt;
-using Netcd.Storage.Disk;
 using Netcd.Storage.Snapshots;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
@@ -14,7 +17,7 @@ namespace Netcd.Core.Bootstrap;
 
 /// <summary>Carries out the plans of a member whose Raft log is not empty.</summary>
 internal sealed class Restart(
-    MemberFiles files, StartFacts facts, StartPlan plan, RepairPolicy repair, IDisk disk, ILog log)
+    MemberFiles files, StartFacts facts, StartPlan plan, RepairPolicy repair, IWorld world, ILog log)
 {
     private readonly InspectedLog _stored = facts.Log!;
     private readonly WalSnapshotMark _start = facts.Log!.Start;
@@ -84,6 +87,7 @@ internal sealed class Restart(
         using (BackendEntry local = member.Backend.BeginLocal())
         {
             RestorePlan.Raise(member.Backend, revision);
+            new RestoreRecord(revision).Write(member.Backend);
             local.Complete();
         }
 
@@ -160,6 +164,13 @@ internal sealed class Restart(
             backend.SetAppliedPosition(long.MaxValue, 0);
             local.Complete();
         }
+        else if (facts.IsRestored && RestoreRecord.Read(backend) is null)
+        {
+            // Not every restore leaves a record, but members that are added later must learn of the restore too.
+            using BackendEntry local = backend.BeginLocal();
+            new RestoreRecord(0).Write(backend);
+            local.Complete();
+        }
 
         log.Info("restarting local member", [
             ("cluster-id", MemberIds.ToText(content.Metadata.ClusterId)),
@@ -198,9 +209,26 @@ internal sealed class Restart(
     /// <returns>The new commit index.</returns>
     private ulong StandAlone(WriteAheadLog wal, WalContent content, ulong term)
     {
+        if (!facts.Options.KeepsRevisions && MayLackWrites(content))
+        {
+            // This comes first, because after a crash the removals would hide the need for it.
+            byte[] raise = RaiseEntry.Encode(RevisionClock.Read(world.Clock));
+            byte[] data = InternalRequestWriter.Encode(InternalRequestKind.LeaseCheckpoint, raise, id: 0);
+            Append(wal, [new Entry { Term = term, Index = LastIndex(content) + 1, Data = data }]);
+        }
+
         ulong commit = AppendRemovals(wal, content, term, lost: null);
         log.Info("forcing restart member", [("cluster-id", MemberIds.ToText(content.Metadata.ClusterId)), ("local-member-id", MemberIds.ToText(content.Metadata.NodeId)), ("commit-index", commit)]);
         return commit;
+    }
+
+    /// <summary>Returns whether the others were a quorum, before or after the changes that may be undone.</summary>
+    private bool MayLackWrites(WalContent content)
+    {
+        return AreQuorum(_entries) || AreQuorum([.. _entries.Where(entry => entry.Index <= content.State.Commit)]);
+
+        bool AreQuorum(Entry[] entries) => new LogConfiguration(_confState, entries).Voters is var voters
+            && voters.Count(id => id != content.Metadata.NodeId) >= ReconfigurationGuard.Quorum(voters.Count);
     }
 
     /// <summary>Commits the whole log and the removal of the lost members. It can be repeated after a crash.</summary>
@@ -208,6 +236,8 @@ internal sealed class Restart(
     {
         // No other survivor has an entry of this term, so Raft replaces whatever they have at these indexes.
         ulong term = Math.Max(content.State.Term, _entries.Length > 0 ? _entries[^1].Term : _start.Term) + 1;
+        bool hasLoss = _takeover.Stage == TakeoverStage.WonWithLoss;
+        term = hasLoss ? Math.Max(term, RevisionClock.ReadTerm(world.Clock)) : term;
         var state = new WalHardState(term, Vote: 0, content.State.Commit);
         wal.AppendState(state);
         state = state with { Commit = AppendRemovals(wal, content, term, _takeover.Lost) };
@@ -215,7 +245,6 @@ internal sealed class Restart(
         wal.Flush(sync: true);
 
         // Entries that arrive from now on must not be committed in this way.
-        bool hasLoss = _takeover.Stage == TakeoverStage.WonWithLoss;
         _takeover = _takeover with { Stage = hasLoss ? TakeoverStage.Snapshotting : TakeoverStage.Fenced };
         _takeover.Write(facts.Markers);
         return state;
@@ -224,15 +253,21 @@ internal sealed class Restart(
     /// <returns>The last index of the log.</returns>
     private ulong AppendRemovals(WriteAheadLog wal, WalContent content, ulong term, IReadOnlySet<ulong>? lost)
     {
-        ulong last = _entries.Length > 0 ? _entries[^1].Index : content.LastIndex;
-        Entry[] added = StandaloneLog.Additions(_entries, _confState, content.Metadata.NodeId, term, last, log, lost);
+        ulong last = LastIndex(content);
+        Append(wal, StandaloneLog.Additions(_entries, _confState, content.Metadata.NodeId, term, last, log, lost));
+        return LastIndex(content);
+    }
+
+    private ulong LastIndex(WalContent content) => _entries.Length > 0 ? _entries[^1].Index : content.LastIndex;
+
+    private void Append(WriteAheadLog wal, Entry[] added)
+    {
         foreach (Entry entry in added)
         {
             wal.Append((int)entry.Type, entry.Term, entry.Index, entry.Data.Span);
         }
 
         _entries = [.. _entries, .. added];
-        return last + (ulong)added.Length;
     }
 
     private BackendStore OpenPlaceholder(string cause)
@@ -245,7 +280,7 @@ internal sealed class Restart(
     {
         BackendStore backend = _backend = files.OpenBackend();
         string? received = snapshot is null || backend.ConsistentIndex >= snapshot.Index ? null : files.Snapshots.DatabasePath(snapshot.Index);
-        if (received is not null && disk.FileExists(received))
+        if (received is not null && world.Disk.FileExists(received))
         {
             backend.ReplaceWith(received);
             log.Info("Recovering from snapshot backend", [("path", received)]);

@@ -13,12 +13,12 @@ internal sealed record RestoreFacts(string Origin = "")
     /// <summary>The highest revision that the old cluster or an earlier restore is known to have used, or 0.</summary>
     public long UsedRevision { get; init; }
 
-    /// <summary>Whether a database file belongs to Kubernetes. It is null for the other sources.</summary>
-    public bool? IsKubernetes { get; init; }
+    /// <summary>The revision to which an earlier restore has raised this history, or 0.</summary>
+    public long RaisedTo { get; init; }
 
     /// <summary>Whether the data has keys of the v2 API.</summary>
     public bool HasV2Keys { get; init; }
 
-    /// <summary>Whether a file from a cluster of several members becomes a single member at the default URL.</summary>
+    /// <summary>Whether data from a cluster of several members becomes a single member at the default URL.</summary>
     public bool LosesPeers { get; init; }
 }

@@ -27,6 +27,7 @@ internal sealed partial class EtcdMember
             Membership = Membership,
             Peers = peers,
             Connections = Connections,
+            AppliesRaises = id => Releases.AppliesRaises(id),
             Disk = shared.Disk,
             Search = shared.Search,
             DatabaseCommitTime = () => Backend.CommitTime,
@@ -54,6 +55,7 @@ internal sealed partial class EtcdMember
         Store = Store,
         SpaceAlarm = spaceAlarm,
         Switch = _rules,
+        Raise = new RevisionRaise(Backend, Store, _auth, _environment.Log),
         LeaseOwners = Kv.Quotas.Owners,
         Applied = AppliedIndex,
     };

@@ -113,7 +113,7 @@ internal sealed partial class EtcdMember
         Watches = new WatchApi(Auth, _watchHub)
         {
             Tasks = Tasks,
-            FutureWatches = files.IsRestored ? new FutureWatchCheck(_watchHub, Raft.Reads, Tasks, clock) : null,
+            FutureWatches = new FutureWatchCheck(_watchHub, Raft.Reads, () => _auth.View.IsRestored, Tasks, clock),
         };
         Leases = new LeaseApi(Auth, Proposer, Raft, AppliedIndex, Lessor, Store, shared.Ids, leader, calls, clock)
         {
@@ -180,6 +180,7 @@ internal sealed partial class EtcdMember
         {
             Form = new AnnouncementForm(Membership, Releases, AppliedIndex, files.CommitIndex, world.Clock),
             Permission = _takeover.Fence.IsIsolated ? new TaskCompletionSource().Task : _lostData.Passed,
+            Restore = new RestoreCompletion(_environment, Raft, Proposer, Releases, Store),
             Compare = _agreement.Check.WaitForFirstAsync,
             State = State,
             Stopping = Stopping,

@@ -140,7 +140,7 @@ internal sealed class MemberBootstrap(
             case (StartKind.Rebuild, _):
             case (StartKind.Restart, _):
                 // These plans share their steps, because one start can need several of them.
-                return await new Restart(files, facts, plan, repair, world.Disk, log).OpenAsync();
+                return await new Restart(files, facts, plan, repair, world, log).OpenAsync();
         }
 
         throw new UnreachableException($"the plan {plan.Name} cannot be carried out before the peers have responded");

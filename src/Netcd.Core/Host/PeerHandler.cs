@@ -97,6 +97,9 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
         Releases.LearnV2DirectoryUpdates(from, isSupported);
 
     /// <inheritdoc/>
+    public void OnRaises(ulong from, bool isSupported) => Releases.LearnRaises(from, isSupported);
+
+    /// <inheritdoc/>
     public void OnProgram(ulong from, PeerProgram program) => Releases.LearnProgram(from, program);
 
     /// <inheritdoc/>

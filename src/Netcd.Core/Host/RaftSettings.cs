@@ -1,5 +1,6 @@
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Runtime.World;
+using Netcd.Core.State.Mvcc;
 using Netcd.Primitives;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
@@ -41,6 +42,11 @@ internal static class RaftSettings
         MaxUncommittedEntriesSize = (ulong)world.BytesOf(MemoryPlan.UnappliedEntries),
         CheckQuorum = true,
         PreVote = options.PreVote,
+
+        // Clients such as Patroni reject a term that is lower than one they have seen.
+        MinTerm = options.ForceNewCluster || (files.IsRestored && files.HasNoHistory)
+            ? RevisionClock.ReadTerm(world.Clock)
+            : 0,
         Logger = new RaftLog(log),
     };
 }

@@ -10,6 +10,8 @@ internal sealed partial class RaftNode
     /// <summary>A learner, a member that is removed, and one that has yet to install a snapshot cannot lead.</summary>
     private bool IsPromotable => Progress.Find(Id) is { IsLearner: false } && !Log.HasPendingSnapshot;
 
+    private ulong NextTerm => Math.Max(Term + 1, _config.MinTerm);
+
     private void Hup(CampaignKind kind)
     {
         if (Role == RaftRole.Leader)
@@ -44,7 +46,7 @@ internal sealed partial class RaftNode
             BecomeCandidate();
         }
 
-        var term = isPre ? Term + 1 : Term;
+        var term = isPre ? NextTerm : Term;
         var request = isPre ? MessageType.MsgPreVote : MessageType.MsgVote;
         var response = isPre ? MessageType.MsgPreVoteResp : MessageType.MsgVoteResp;
         var last = Log.LastEntryId;

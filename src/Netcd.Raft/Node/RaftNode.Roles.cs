@@ -17,7 +17,7 @@ internal sealed partial class RaftNode
             _trace.Broken("invalid transition [leader -> candidate]");
         }
 
-        Reset(Term + 1);
+        Reset(NextTerm);
         Vote = Id;
         Role = RaftRole.Candidate;
         _trace.BecameCandidate(Term);

@@ -96,12 +96,13 @@ internal sealed class JsonWebTokens(JwtOptions options, TimeProvider clock, ILog
     /// <summary>Returns whether the user was deleted or got another password after the login.</summary>
     /// <remarks>
     /// The revision decides where it can, because members that have run etcd 3.4 store different hashes of the same
-    /// password. The digest decides for a token from before this member's start.
+    /// password. The digest decides for a token from before this member's start. After a restore, only the digest
+    /// counts, because revisions are used again, and all members have their hashes from one database.
     /// </remarks>
     private static bool IsWithdrawn(Claims claims, AuthView view) =>
-        claims.Password is { } digest && claims.Revision < view.Revision
+        claims.Password is { } digest && (view.IsRestored || claims.Revision < view.Revision)
         && (view.Find(claims.Username) is not { } user
-            || (claims.Revision < user.PasswordRevision && digest != DigestOf(user)));
+            || ((view.IsRestored || claims.Revision < user.PasswordRevision) && digest != claims.DigestFor(user)));
 
     // The hash contains a secret salt, so its digest does not help to guess the password.
     private static string? DigestOf(AuthUser? user) =>
@@ -171,6 +172,8 @@ internal sealed class JsonWebTokens(JwtOptions options, TimeProvider clock, ILog
 
     private sealed record Claims(string Username, ulong Revision, string? Password, double NotBefore, double Expires)
     {
+        private volatile Tuple<AuthUser, string?>? _digest;
+
         public static string? Read(JsonElement body, out Claims? claims)
         {
             claims = null;
@@ -194,6 +197,10 @@ internal sealed class JsonWebTokens(JwtOptions options, TimeProvider clock, ILog
             claims = new Claims(username.GetString()!, (ulong)revision, password, notBefore, expires);
             return null;
         }
+
+        /// <summary>Returns the digest of a user's password. It is kept, because every request may need it.</summary>
+        public string? DigestFor(AuthUser user) =>
+            (_digest is { } known && known.Item1 == user ? known : _digest = new(user, DigestOf(user))).Item2;
 
         public bool IsValidAt(DateTimeOffset time)
         {

@@ -171,6 +171,7 @@ internal sealed class MemoryPeers(string url, MemoryNetwork network) : IInProces
         {
             Handler!.OnRelease(other.Handler.MemberId, version);
             Handler.OnV2DirectoryUpdates(other.Handler.MemberId, isSupported: true);
+            Handler.OnRaises(other.Handler.MemberId, isSupported: true);
         }
     }
 

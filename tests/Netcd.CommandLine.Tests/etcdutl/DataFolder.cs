@@ -5,6 +5,9 @@ namespace Netcd.Etcdutl.Tests;
 /// <summary>A temporary folder with a snapshot that etcd 3.5.16 made: revision 49, compacted, HashKV 1351291079.</summary>
 public sealed class DataFolder : IDisposable
 {
+    /// <summary>Makes a restore keep the history, whose hash is known.</summary>
+    public const string Kept = "--bump-revision=0";
+
     public const string Hash = "1351291079";
 
     /// <param name="line">Whose snapshot of the same data: s34, s35, s36 or s37.</param>
@@ -29,7 +32,7 @@ public sealed class DataFolder : IDisposable
     public static async Task<DataFolder> RestoredAsync()
     {
         var folder = new DataFolder();
-        await UtlRun.OutputOfAsync("snapshot", "restore", folder.Snapshot, "--data-dir", folder.Data);
+        await UtlRun.OutputOfAsync("snapshot", "restore", folder.Snapshot, "--data-dir", folder.Data, Kept);
         return folder;
     }
 

@@ -29,7 +29,8 @@ public sealed class LogRescueTests
     public async Task One_of_several_members_does_not_decide_what_was_committed()
     {
         using var folder = new DataFolder();
-        await UtlRun.OutputOfAsync(["snapshot", "restore", folder.Snapshot, "--data-dir", folder.Data, .. Three]);
+        await UtlRun.OutputOfAsync(
+            ["snapshot", "restore", folder.Snapshot, "--data-dir", folder.Data, DataFolder.Kept, .. Three]);
         ulong entry = Announce(folder);
         Dictionary<string, string> before = folder.Content();
         UtlRun refused = await MigrateAsync(folder);

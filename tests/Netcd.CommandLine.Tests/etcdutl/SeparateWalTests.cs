@@ -103,6 +103,7 @@ public sealed class SeparateWalTests
                 SnapshotPath = folder.Snapshot,
                 DataDirectory = folder[data],
                 WalDirectory = folder[wal],
+                BumpRevision = 0,
             };
             new SnapshotRestore(options, new LocalDisk(), TimeProvider.System, NullLog.Instance).Run(Progress);
         }

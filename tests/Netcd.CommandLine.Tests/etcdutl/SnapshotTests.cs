@@ -76,7 +76,7 @@ public sealed class SnapshotTests
         using var folder = new DataFolder();
         Directory.CreateDirectory(folder.Data);
         string identity = await IdentityOfAsync(folder.Data);
-        await UtlRun.OutputOfAsync("snapshot", "restore", folder.Snapshot, "--data-dir", folder.Data);
+        await UtlRun.OutputOfAsync("snapshot", "restore", folder.Snapshot, "--data-dir", folder.Data, DataFolder.Kept);
         Assert.Equal(identity, await IdentityOfAsync(folder.Data));
     }
 

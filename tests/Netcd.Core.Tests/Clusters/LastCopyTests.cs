@@ -32,8 +32,8 @@ public sealed class LastCopyTests
     }
 
     [Theory]
-    [InlineData("key", "lacks its write at revision 2")]
-    [InlineData("compacted key", "has compacted the history")]
+    [InlineData("key", "has compacted the history")]
+    [InlineData("key at a reused revision", "lacks its write at revision 2")]
     [InlineData("key in the WAL", "its WAL ends with requests")]
     [InlineData("role", "users or roles differ")]
     public void Writes_that_a_forced_cluster_lacks_survive_further_removals(string write, string reason)
@@ -52,15 +52,11 @@ public sealed class LastCopyTests
 
         Pass(write == "key in the WAL" ? 0 : 5);
         KillAll();
-        First.Options = First.Options with { ForceNewCluster = true };
+        First.Options = First.Options with { ForceNewCluster = true, KeepsRevisions = write.Contains("reused") };
         First.Start();
         Pass(5);
         Put("other");
         Put("other");
-        if (write == "compacted key")
-        {
-            Propose(InternalRequestKind.Compaction, new CompactionRequest { Revision = 3 });
-        }
 
         Last.Start();
         Rejoin();

@@ -24,6 +24,9 @@ internal sealed class TestMember(MemberOptions options, TestCluster cluster)
     /// <summary>Rare branches of the product that it takes from its next start on.</summary>
     public RareBranches? Branches { get; set; }
 
+    /// <summary>How wrong its date is from its next start on.</summary>
+    public TimeSpan CalendarOffset { get; set; }
+
     /// <summary>Its files; replace it only while the member is down.</summary>
     public MemoryDisk Disk { get; set; } = new();
 
@@ -64,6 +67,7 @@ internal sealed class TestMember(MemberOptions options, TestCluster cluster)
         _world = new SimWorld(cluster.Schedule, Disk, Meter)
         {
             RareBranches = Branches,
+            CalendarOffset = CalendarOffset,
             TurnDelay = (loop, blocks) => loop == SlowLoop.Name || (blocks && SlowLoop.Name == "disk")
                 ? SlowLoop.Delay
                 : TimeSpan.Zero,

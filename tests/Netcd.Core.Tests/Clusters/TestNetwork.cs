@@ -34,6 +34,9 @@ internal sealed class TestNetwork(SimSchedule schedule)
     /// <summary>The URLs of the members that stand for etcd or an earlier release in comparisons of keys.</summary>
     public HashSet<string> WithoutFingerprints { get; } = [];
 
+    /// <summary>The URLs of members that say, as etcd does, that they cannot apply a raise of the revision.</summary>
+    public HashSet<string> WithoutRaises { get; } = [];
+
     public void Attach(string url, TestTransport transport) => _byUrl[url] = transport;
 
     public void Detach(string url) => _byUrl.Remove(url);

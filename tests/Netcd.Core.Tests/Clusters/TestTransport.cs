@@ -159,6 +159,7 @@ internal sealed class TestTransport(string url, TestNetwork network, SimWorld wo
             return;
         }
 
+        Handler.OnRaises(from.Handler.MemberId, !network.WithoutRaises.Contains(from.Url));
         PeerReceipt receipt = Handler.Receive(message);
         if (receipt == PeerReceipt.SenderRemoved)
         {

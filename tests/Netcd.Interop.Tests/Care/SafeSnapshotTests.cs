@@ -68,27 +68,24 @@ public sealed class SafeSnapshotTests : IDisposable
 
         string replayed = Restore(database, "replayed", "--skip-hash-check");
 
-        Assert.Equal(2, RevisionOf(_files["replayed/member/snap/db"]));
+        Assert.Equal(1_000_000_002, RevisionOf(_files["replayed/member/snap/db"]));
         Assert.Equal(before, DirectoryDigest.Of(server.DataDirectory));
         Assert.NotEqual(replayed, Restore(_files["copy"], "alone", "--skip-hash-check"));
     }
 
-    [ExtendedTheory]
-    [InlineData("/registry/pods/a", "v", true)]
-    [InlineData("/own-prefix/pods/a", "k8s:enc:aescbc:v1:", true)]
-    [InlineData("/app/a", "v", false)]
-    public async Task A_restore_raises_the_revision_of_Kubernetes_data(string key, string value, bool isRaised)
+    [ExtendedFact]
+    public async Task A_restore_raises_the_revision_of_any_data()
     {
         await using EtcdProcess server = await EtcdProcess.StartAsync(NetcdServer.Path);
-        Ctl(server, "put", key, value);
+        Ctl(server, "put", "/app/a", "v");
         Ctl(server, "snapshot", "save", _files["db"]);
 
         string byDefault = Restore(_files["db"], "default");
         string kept = Restore(_files["db"], "kept", "--bump-revision=0");
 
-        Assert.Equal(isRaised ? 1_000_000_002 : 2, RevisionOf(_files["default/member/snap/db"]));
+        Assert.Equal(1_000_000_002, RevisionOf(_files["default/member/snap/db"]));
         Assert.Equal(2, RevisionOf(_files["kept/member/snap/db"]));
-        Assert.Equal(isRaised, byDefault != kept);
+        Assert.NotEqual(kept, byDefault);
         Assert.NotEqual(kept, Restore(_files["db"], "other", "--bump-revision=5", "--mark-compacted"));
     }
 

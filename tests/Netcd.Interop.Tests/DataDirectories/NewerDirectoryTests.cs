@@ -39,7 +39,9 @@ public sealed class NewerDirectoryTests
         using var folder = new TempFolder();
         string directory = folder["restored"];
         CommandResult restored = OwnUtl.Run(
-            "snapshot", "restore", Fixtures.UnpackSnapshot(name, folder), "--name", "n0", "--data-dir", directory, "--initial-cluster", "n0=http://127.0.0.1:2380", "--initial-advertise-peer-urls", "http://127.0.0.1:2380");
+            "snapshot", "restore", Fixtures.UnpackSnapshot(name, folder), "--bump-revision=0",
+            "--name", "n0", "--data-dir", directory, "--initial-cluster", "n0=http://127.0.0.1:2380",
+            "--initial-advertise-peer-urls", "http://127.0.0.1:2380");
         Assert.True(restored.ExitCode == 0, restored.StderrText);
         await using EtcdProcess server = await EtcdProcess.StartAsync(NetcdServer.Path, new EtcdOptions { DataDirectory = directory, EmulatedVersion = release });
         Check(server);

@@ -97,7 +97,8 @@ public sealed class OwnClientTests
         IReadOnlyList<int> ports = FreePorts.Take(2);
         string url = $"http://127.0.0.1:{ports[1]}";
         Run(new Ctl(restoredByOurs ? OwnCtl.Path : RealEtcd.V35.Etcdctl, null).Run(
-            "snapshot", "restore", snapshot, "--data-dir", directory, "--name", "n0", "--initial-cluster", $"n0={url}", "--initial-advertise-peer-urls", url));
+            "snapshot", "restore", snapshot, "--bump-revision=0", "--data-dir", directory, "--name", "n0",
+            "--initial-cluster", $"n0={url}", "--initial-advertise-peer-urls", url));
         var options = new EtcdOptions { DataDirectory = directory, Ports = (ports[0], ports[1]) };
         await using EtcdProcess restored = await EtcdProcess.StartAsync(savedByOurs ? RealEtcd.V35.Etcd : NetcdServer.Path, options);
         Assert.Equal(hash, HashOf(restored));

@@ -19,7 +19,9 @@ public sealed class BackupAndRestoreTests
         string hash = await SaveAsync(saved, folder["snapshot"]);
         Check(OwnUtl.Run(
             restored == "netcd" ? null : RealEtcd.V35,
-            "snapshot", "restore", folder["snapshot"], "--name", "n0", "--data-dir", folder["data"], "--initial-cluster", "n0=http://127.0.0.1:2380", "--initial-advertise-peer-urls", "http://127.0.0.1:2380"));
+            "snapshot", "restore", folder["snapshot"], "--bump-revision=0",
+            "--name", "n0", "--data-dir", folder["data"], "--initial-cluster", "n0=http://127.0.0.1:2380",
+            "--initial-advertise-peer-urls", "http://127.0.0.1:2380"));
         await using EtcdProcess server = await EtcdProcess.StartAsync(ServerOf(served), new EtcdOptions { DataDirectory = folder["data"] });
         Assert.Equal(hash, HashOf(server));
         await server.TerminateAsync();
@@ -39,13 +41,17 @@ public sealed class BackupAndRestoreTests
         string hash;
         await using (EtcdProcess original = await EtcdProcess.StartAsync(NetcdServer.Path, new EtcdOptions { DataDirectory = data }))
         {
-            hash = HashOf(original);
+            hash = ContentOf(original);
             await original.TerminateAsync();
         }
 
+        // etcd's backup is not among the voters of its own log, so netcd raises its revision.
+        string ContentOf(EtcdProcess server) =>
+            made == "etcd" ? Check(server.Ctl(RealEtcd.V35, "get", "", "--from-key")).StdoutText : HashOf(server);
+
         Check(OwnUtl.Run(made == "netcd" ? null : RealEtcd.V35, "backup", "--data-dir", data, "--backup-dir", folder["backup"]));
         await using EtcdProcess copy = await EtcdProcess.StartAsync(ServerOf(served), new EtcdOptions { DataDirectory = folder["backup"], Arguments = ["--force-new-cluster"] });
-        Assert.Equal(hash, HashOf(copy));
+        Assert.Equal(hash, ContentOf(copy));
         Assert.Equal(0, copy.Ctl(RealEtcd.V35, "put", "after", "backup").ExitCode);
         string members = copy.Ctl(RealEtcd.V35, "member", "list").StdoutText;
         Assert.Single(members.Split('\n', StringSplitOptions.RemoveEmptyEntries));

@@ -168,6 +168,10 @@ internal sealed class ScriptedFollower : IPeerHandler, IAsyncDisposable
     {
     }
 
+    public void OnRaises(ulong from, bool isSupported)
+    {
+    }
+
     public ulong BootstrapId => 0;
 
     public PeerMembers ListMembers() => new(ClusterId, Membership.Members);

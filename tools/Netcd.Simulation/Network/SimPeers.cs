@@ -237,6 +237,7 @@ internal sealed class SimPeers : IPeerTransport, IPeerCalls
         else
         {
             other.OnRelease(Handler.MemberId, EtcdVersion.Parse(Told(Handler.Versions, _cluster.MachineAt(url)).Server));
+            other.OnRaises(Handler.MemberId, isSupported: !Machine.IsOldest);
         }
     }
 

@@ -235,6 +235,12 @@ BUGS = [
         (OFFLINE + "ClusterRecovery.cs", "(survivor.Last, survivor.CommitIndex,", "($BUG ? default : survivor.Last, survivor.CommitIndex,")]),
     ("recovery-trusts-minority", "recovery claims that a minority has every write", "recovery", [
         (OFFLINE + "ClusterRecovery.cs", "IsComplete = Best", "IsComplete = $BUG || Best")]),
+    ("restore-skips-the-clock", "a second restore of a file continues at the same revision", "restores", [
+        (CORE + "Duties/Recovery/RestoreCompletion.cs", "IsPending => ", "IsPending => !$BUG && ")]),
+    ("restore-repeats-terms", "a restored cluster starts again at term 2", "restores", [
+        (CORE + "Host/RaftSettings.cs", "files.IsRestored && ", "files.IsRestored && !$BUG && ")]),
+    ("force-keeps-revisions", "a forced member that lags uses revisions again", "restores", [
+        (CORE + "Bootstrap/Restart.cs", "&& MayLackWrites(content)", "&& !$BUG && MayLackWrites(content)")]),
     ("last-copy-called-deletable", "a removed member's data counts as redundant without a comparison", "last-copy", [
         (CORE + "Bootstrap/SetAsideData.cs", "if (doubt is not null)", "if (doubt is not null && !$BUG)")]),
     ("last-copy-replaced-by-next-removal", "the next removal deletes the data that was set aside", "last-copy", [

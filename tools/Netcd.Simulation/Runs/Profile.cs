@@ -88,6 +88,9 @@ internal sealed record Profile(string Name, string Description, IReadOnlyList<in
     /// <summary>Runs a story instead of faults under load, unless it is null. It gets the seed.</summary>
     public Action<Cluster.SimCluster, int>? Story { get; init; }
 
+    /// <summary>Whether the run is a series of restores, instead of faults under load.</summary>
+    public bool HasRestores { get; init; }
+
     /// <summary>Whether members back up, and moments of the run are restored.</summary>
     public bool ChecksBackups { get; init; }
 

@@ -240,6 +240,10 @@ internal static class Profiles
         {
             Story = Stories.SoundOperator.Run,
         },
+        new("restores", "no revision or term returns after restores, forced starts and takeovers", [1, 3, 3, 5], [])
+        {
+            HasRestores = true,
+        },
         new("overload", "many impatient clients at slow members, which refuse and drop what they cannot take", Three, [Overload, SlowLoop, SlowDisk, Clog]) { Branches = [BuggifyPoint.SmallApplyLag, BuggifyPoint.SmallBackendBuffer], KvClients = 24, RegisterClients = 0, LeaseClients = 2, FaultRate = 1.5, Length = TimeSpan.FromSeconds(4), Patience = TimeSpan.FromMilliseconds(500) },
         new("everything", "any three kinds of fault at once", [1, 3, 3, 5, 7], [Kill, PowerLoss, PowerLossAtEffect, PowerLossOfAll, Stop, Pause, Overload, SlowLoop, Isolate, Deafen, Mute, Split, CutLink, Loss, SlowNetwork, Disorder, Clog, SlowDisk, StuckSync, FailSync, FailWrite, FullDisk, ClockJump, ChangeSettings]) { FaultRate = 1.2, V2Clients = 1, AuthClients = 1, LockClients = 1, KubernetesClients = 1 },
     ];

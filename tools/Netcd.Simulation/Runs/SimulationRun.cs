@@ -90,6 +90,7 @@ internal sealed class SimulationRun
         settings = profile.FillsDatabase ? FullDatabase.Draw(settings, draw) : settings;
         settings = profile.LosesSite ? SiteLoss.Suitable(settings) : settings;
         settings = profile.HasMishaps ? Mishaps.Suitable(settings) : settings;
+        settings = profile.HasRestores ? RepeatedRestores.Suitable(settings) : settings;
         settings = profile.HasBackupHistories ? BackupHistories.Suitable(settings) : settings;
         settings = profile.Story is null ? settings : StoryCluster.Suitable(settings);
 
@@ -159,6 +160,12 @@ internal sealed class SimulationRun
         if (_options.Profile.HasMishaps)
         {
             new Mishaps(_cluster, new Random(_cluster.Schedule.Random.Next())).Run();
+            return;
+        }
+
+        if (_options.Profile.HasRestores)
+        {
+            new RepeatedRestores(_cluster, new Random(_cluster.Schedule.Random.Next())).Run();
             return;
         }
 

@@ -69,10 +69,6 @@ spec:
             {{- if .Values.restore.keySecret }}
             - --key-file=/backup-key/key
             {{- end }}
-            {{- if and .Values.restore.snapshot (not (contains "--bump-revision" (join " " .Values.restore.args))) }}
-            - --bump-revision=1000000000
-            - --mark-compacted
-            {{- end }}
             {{- range .Values.restore.args }}
             - {{ quote . }}
             {{- end }}

@@ -125,8 +125,8 @@ internal sealed class Takeover
     private async Task PrepareSkipAsync(CancellationToken stopping)
     {
         await WaitAsync(() => _snapshots.Durable.Index >= Files.CommitIndex, stopping);
-        var facts = new RestoreFacts { Revision = _store.CurrentRevision };
-        await Fence.RecordAsync(TakeoverStage.Skipping, facts.Revision + (long)RestorePlan.For(facts).Bump);
+        long revision = RevisionClock.After(_store.CurrentRevision, RevisionClock.Read(_environment.Clock));
+        await Fence.RecordAsync(TakeoverStage.Skipping, revision);
         throw new MemberRestartException(RestartReason.Takeover, "the takeover continues by raising the revision");
     }
 

@@ -25,6 +25,9 @@ internal sealed class MemberAnnouncer(MemberOptions options, ClusterMembership m
     /// <summary>Completes when this member may announce itself (see <see cref="LostDataCheck"/>).</summary>
     public required Task Permission { get; init; }
 
+    /// <summary>Raises the revision of a restored cluster, before the member may serve.</summary>
+    public required RestoreCompletion Restore { get; init; }
+
     /// <summary>Compares the keys with those of the other members, before the member may serve them.</summary>
     public required Func<Task> Compare { get; init; }
 
@@ -44,6 +47,7 @@ internal sealed class MemberAnnouncer(MemberOptions options, ClusterMembership m
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation, Stopping);
         cancellation = ending.Token;
         await Permission.WaitOrCancelAsync(cancellation);
+        await Restore.WaitAsync(cancellation);
         Failpoint.Reach("beforePublishing");
         string path = MembershipPaths.Attributes(membership.LocalId);
         for (TimeSpan pause = FirstRetry; ; pause = pause * 2 < LongestRetry ? pause * 2 : LongestRetry)

@@ -24,13 +24,17 @@ internal static class CustomV2Content
     public static bool Exists(IDisk disk, string dataDirectory, string walDirectory, ILog log)
     {
         string wal = walDirectory.Length > 0 ? walDirectory : OfflineDatabase.WalIn(dataDirectory);
-        if (!disk.DirectoryExists(wal))
-        {
-            throw OfflineDatabase.Missing(disk, "open", wal);
-        }
+        return disk.DirectoryExists(wal)
+            ? ExistsIn(disk, dataDirectory + "/member/snap", wal, log)
+            : throw OfflineDatabase.Missing(disk, "open", wal);
+    }
 
+    /// <summary>Looks into a member's two directories, wherever they are.</summary>
+    /// <inheritdoc cref="Exists" path="/exception"/>
+    public static bool ExistsIn(IDisk disk, string snap, string wal, ILog log)
+    {
         IReadOnlyList<WalSnapshotMark> marks = WalReader.ValidSnapshotMarks(disk, wal, log);
-        RaftSnapshot? snapshot = SnapshotDirectory.FindNewest(disk, dataDirectory + "/member/snap", marks);
+        RaftSnapshot? snapshot = SnapshotDirectory.FindNewest(disk, snap, marks);
         try
         {
             return (snapshot is not null && HasKeys(snapshot))

@@ -57,7 +57,7 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
             WarnIfDamaged(path);
         }
 
-        return new RestoreFacts($"{replayed}") { IsKubernetes = KubernetesData.IsIn(disk, path) };
+        return new RestoreFacts($"{replayed}");
     });
 
     /// <summary>Restores a database that comes from somewhere else; the path of the snapshot only names the origin in messages.</summary>
@@ -162,7 +162,7 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
             using BoltDatabase database = BoltDatabase.Open(disk, path, new BoltOptions(), log);
             facts = Inspect(database, facts with { HasV2Keys = kept is not null });
             RestorePlan plan = RestorePlan.For(facts, options.BumpRevision);
-            Write(output, database, kept ?? new(), plan, facts.Revision);
+            Write(output, database, kept ?? new(), plan, facts);
             return plan;
         }
         catch (InvalidDatabaseException e)
@@ -186,12 +186,12 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
         return facts with
         {
             Revision = StoredRevisions.Newest(reader),
-            LosesPeers = members > 1 && facts.IsKubernetes is not null
-                && options.InitialCluster == $"{options.Name}=http://localhost:2380",
+            RaisedTo = RestoreRecord.Read(reader)?.Revision ?? 0,
+            LosesPeers = members > 1 && options.InitialCluster == $"{options.Name}=http://localhost:2380",
         };
     }
 
-    private void Write(MemberOutput output, BoltDatabase database, V2Store v2, RestorePlan plan, long revision)
+    private void Write(MemberOutput output, BoltDatabase database, V2Store v2, RestorePlan plan, RestoreFacts facts)
     {
         ImmutableArray<Member> members = FormCluster(plan.TokenSuffix);
 
@@ -210,9 +210,12 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
         }
 
         Array.ForEach(additions, addition => membership.Apply(addition, writer));
-        if (plan.Bump > 0)
+        long raised = plan.Bump > 0 ? Bump(writer, facts.Revision, plan.Bump) : facts.RaisedTo;
+
+        // Otherwise, the database stays as etcd's tool leaves it.
+        if (plan.FollowsClock || facts.RaisedTo > 0)
         {
-            Bump(writer, revision, plan.Bump);
+            new RestoreRecord(raised, plan.FollowsClock ? Math.Max(raised, facts.UsedRevision) : 0).Write(writer);
         }
 
         writer.Put(BucketId.Meta, BucketNames.ConsistentIndex, BoltWriter.Number((ulong)additions.Length));
@@ -222,7 +225,7 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
         FoundingLog.Write(disk, clock, wal, output.Snap, membership, additions, v2, log);
     }
 
-    private void Bump(BoltWriter writer, long newest, ulong amount)
+    private long Bump(BoltWriter writer, long newest, ulong amount)
     {
         long latest = amount <= (ulong)(long.MaxValue - newest)
             ? newest + (long)amount
@@ -233,6 +236,7 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
 
         // etcd's tool adds this empty record too, and it is part of the hash.
         writer.Put(BucketId.Key, CompactionMeta.Encode(latest), []);
+        return latest;
     }
 
     private V2Store? ReadV2Keys(string path)

@@ -25,7 +25,12 @@ internal static class WalReplay
         {
             CopyFolder(world.Disk, source + "/snap", copy + "/member/snap");
             CopyFolder(world.Disk, source + "/wal", OfflineDatabase.WalIn(copy));
-            var alone = OfflineMember.OptionsFor(copy) with { ForceNewCluster = true, QuotaBackendBytes = -1 };
+            var alone = OfflineMember.OptionsFor(copy) with
+            {
+                ForceNewCluster = true,
+                KeepsRevisions = true,
+                QuotaBackendBytes = -1,
+            };
             EtcdMember member = OfflineMember.Run(world, alone, NullLog.Instance, running =>
             {
                 progress?.Invoke((long)Math.Min(running.AppliedIndex.Value, last), (long)last);

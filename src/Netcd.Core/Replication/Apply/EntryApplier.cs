@@ -1,4 +1,5 @@
 using Netcd.Core.Membership;
+using Netcd.Core.Replication.Consensus;
 using Netcd.Core.Replication.Requests;
 using Netcd.Core.State.Backend;
 using Netcd.Core.State.V2;
@@ -87,6 +88,11 @@ internal sealed class EntryApplier
             if (MembershipRequests.Includes(request.Kind))
             {
                 return ApplyMembership(entry.Index, request, isEffective);
+            }
+
+            if (RaiseEntry.Is(request))
+            {
+                Foreign.OnRaise(entry.Index);
             }
 
             bool isWaiting = !isReplayed && _pending.IsWaiting(request.Id);

@@ -18,6 +18,7 @@ internal sealed class ForeignEntries(ClusterMembership membership, ulong unseen)
 
     private ulong _announced;
     private ulong _unrepeatable;
+    private ulong _raised;
     private ulong _lowered = unseen;
 
     /// <summary>The index of the last entry that a snapshot must cover now, or 0 if there is none.</summary>
@@ -25,7 +26,7 @@ internal sealed class ForeignEntries(ClusterMembership membership, ulong unseen)
     /// Old-style announcements are ignored while the cluster can have 3.4 members, because more of them keep arriving.
     /// </remarks>
     public ulong Last => Math.Max(
-        _unrepeatable,
+        Math.Max(_unrepeatable, _raised),
         _announced > _lowered && membership.View.ClusterVersion >= FirstWithoutOldForm ? _announced : _lowered);
 
     /// <summary>Whether a member that replays the log from its start could reach other results. Thread-safe.</summary>
@@ -33,6 +34,9 @@ internal sealed class ForeignEntries(ClusterMembership membership, ulong unseen)
 
     /// <summary>Records that the log alone does not determine the results of the entries up to an index.</summary>
     internal void OnUnrepeatable(ulong index) => Volatile.Write(ref _unrepeatable, index);
+
+    /// <summary>Records a raise of the revision, which etcd and earlier releases would skip.</summary>
+    public void OnRaise(ulong index) => _raised = index;
 
     /// <summary>Records a member or cluster update in the v2 form, on which etcd 3.7 crashes.</summary>
     public void OnOldAnnouncement(ulong index) => _announced = index;

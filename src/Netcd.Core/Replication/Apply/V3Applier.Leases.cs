@@ -44,6 +44,7 @@ internal sealed partial class V3Applier
     private ApplyResult CheckpointLeases(ReadOnlySpan<byte> body)
     {
         Switch.Apply(body);
+        Raise.Apply(body);
         LeaseCheckpointRequest request = LeaseCheckpointRequest.Parser.ParseFrom(body);
         bool persists = _options.PersistLeaseCheckpoints || Membership.ClusterVersion >= FirstThatPersistsCheckpoints;
         foreach (LeaseCheckpoint checkpoint in request.Checkpoints)

@@ -64,6 +64,9 @@ internal sealed partial class V3Applier
     /// <summary>Keeps the rules of netcd 0.4 in force while the cluster needs them.</summary>
     public required RuleSwitch Switch { get; init; }
 
+    /// <summary>Raises the revision after a restore.</summary>
+    public required RevisionRaise Raise { get; init; }
+
     private ApplyRules Rules =>
         Switch.IsLegacy ? ApplyRules.V35 : ApplyRules.For(Membership.ClusterVersion);
 

@@ -33,6 +33,12 @@ internal sealed class PeerOutbox(RawNode node, RaftLoopOptions options, IWorld w
     /// <summary>Knows the leader priority that this member reports.</summary>
     public required PreferredLeader Preference { get; init; }
 
+    /// <inheritdoc cref="Peers.PeerReleases.AppliesRaises"/>
+    public required Func<ulong, bool?> AppliesRaises { get; init; }
+
+    /// <summary>Shortens the log in memory up to an index, so that Raft sends a snapshot instead.</summary>
+    public required Action<ulong> DropEntries { get; init; }
+
     /// <summary>Sends a message, which may be lost without notice.</summary>
     public void Send(in Message message)
     {
@@ -67,6 +73,15 @@ internal sealed class PeerOutbox(RawNode node, RaftLoopOptions options, IWorld w
                 break;
             case MessageType.MsgPreVote or MessageType.MsgVote when options.FastFailover:
                 Transmit(MessageHints.Marked(message));
+                break;
+            case MessageType.MsgApp or MessageType.MsgProp
+                when AppliesRaises(message.To) is not true and var applies
+                    && RaiseEntry.FindIn(message.Entries.Span) is { } index:
+                if (applies == false)
+                {
+                    DropEntries(index);
+                }
+
                 break;
             case MessageType.MsgReadIndex:
                 Transmit(FollowerReads.Stamp(node, message));

@@ -122,6 +122,9 @@ internal sealed partial class RaftLoop : ILogObserver
     /// <summary>The state of the connections to the other members.</summary>
     public required PeerConnections Connections { get; init; }
 
+    /// <inheritdoc cref="PeerReleases.AppliesRaises"/>
+    public required Func<ulong, bool?> AppliesRaises { get; init; }
+
     /// <summary>Returns how long the current database commit has taken.</summary>
     public required Func<TimeSpan> DatabaseCommitTime { get; init; }
 
@@ -300,6 +303,16 @@ internal sealed partial class RaftLoop : ILogObserver
         }
     }
 
+    // Until a snapshot covers the entry, Raft keeps trying to send it, which leads here again.
+    private void DropEntries(ulong last) => Run(node =>
+    {
+        if (_log.Snapshot(out Snapshot covering) == RaftError.None && last <= covering.Metadata.Index
+            && last <= Math.Min(node.BasicStatus.Applied, node.StableIndex))
+        {
+            _log.Compact(last);
+        }
+    });
+
     private void CreateParts(IApplier applier)
     {
         var followers = new FollowerReports(Membership, _renewals, _clock);
@@ -308,6 +321,8 @@ internal sealed partial class RaftLoop : ILogObserver
             Membership = Membership,
             Relay = new MessageRelay(_options, Peers, Membership, _metrics, _diagnostics),
             Applier = applier,
+            AppliesRaises = AppliesRaises,
+            DropEntries = DropEntries,
             Repairs = _repairs,
             Heartbeats = new LateHeartbeatDetector(_world.Clock, _options.TickInterval, _metrics, _diagnostics),
             Followers = followers,

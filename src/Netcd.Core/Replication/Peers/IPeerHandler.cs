@@ -28,6 +28,9 @@ internal interface IPeerHandler
     /// <summary>Reports whether another member applies TTL updates of v2 directories, which etcd 3.5 refuses.</summary>
     void OnV2DirectoryUpdates(ulong from, bool isSupported);
 
+    /// <summary>Records whether a sender applies the entry that raises the revision after a restore.</summary>
+    void OnRaises(ulong from, bool isSupported);
+
     /// <summary>Reports which program another member runs.</summary>
     void OnProgram(ulong from, PeerProgram program);
 

@@ -9,12 +9,15 @@ namespace Netcd.Core.Replication.Peers;
 /// </summary>
 internal sealed class PeerReleases(ClusterMembership membership, IPeerCalls calls)
 {
+    private const int MaxSenders = 1000;
+
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<ulong, EtcdVersion> _named = new();
     private readonly ConcurrentDictionary<ulong, Task> _asked = new();
     private readonly ConcurrentDictionary<ulong, bool> _updatesV2Directories = new();
     private readonly ConcurrentDictionary<ulong, PeerProgram> _programs = new();
+    private readonly ConcurrentDictionary<ulong, bool> _appliesRaises = new();
 
     /// <summary>Returns the program that a member ran when it last connected.</summary>
     internal PeerProgram ProgramOf(ulong id) => _programs.GetValueOrDefault(id);
@@ -22,10 +25,21 @@ internal sealed class PeerReleases(ClusterMembership membership, IPeerCalls call
     /// <summary>Records the program of a sender, which can connect before its addition is replayed here.</summary>
     internal void LearnProgram(ulong id, PeerProgram program)
     {
-        const int MaxSenders = 1000;
         if (_programs.Count < MaxSenders || membership.View.Find(id) is not null)
         {
             _programs[id] = program;
+        }
+    }
+
+    /// <summary>Returns whether a member applies raises of the revision, or null if it has not connected.</summary>
+    internal bool? AppliesRaises(ulong id) => _appliesRaises.TryGetValue(id, out bool applies) ? applies : null;
+
+    /// <summary>Records whether a sender applies raises of the revision.</summary>
+    internal void LearnRaises(ulong id, bool isSupported)
+    {
+        if (_appliesRaises.Count < MaxSenders || membership.View.Find(id) is not null)
+        {
+            _appliesRaises[id] = isSupported;
         }
     }
 

@@ -21,6 +21,7 @@ internal sealed partial class AuthStore
     private readonly Gauge _revisionMetric;
     private readonly ILog _log;
     private AccessRules _rules = new();
+    private bool _isRestored;
     private AuthView _view = new(false, 1, UserTable.Empty);
 
     /// <summary>Creates an empty store.</summary>
@@ -80,7 +81,15 @@ internal sealed partial class AuthStore
             _tokens.DropUser(user.Name);
         }
 
+        _isRestored = RestoreRecord.Read(backend) is not null;
         Publish(backend.Get(BucketId.Auth, "authEnabled"u8) is [1], Math.Max(revision, 1));
+    }
+
+    /// <summary>Sets <see cref="AuthView.IsRestored"/>. Apply loop only.</summary>
+    public void MarkRestored()
+    {
+        _isRestored = true;
+        Publish(View.IsEnabled, View.Revision);
     }
 
     /// <summary>Finds a role. Apply loop only.</summary>
@@ -176,7 +185,7 @@ internal sealed partial class AuthStore
 
     private void Publish(bool enabled, ulong revision)
     {
-        Volatile.Write(ref _view, new AuthView(enabled, revision, _rules.FreezeUsers()));
+        Volatile.Write(ref _view, new AuthView(enabled, revision, _rules.FreezeUsers()) { IsRestored = _isRestored });
         Digest = _rules.DigestOf(enabled);
         _revisionMetric.Set(revision);
         Changed?.Invoke();

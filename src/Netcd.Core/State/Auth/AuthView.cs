@@ -22,6 +22,9 @@ internal sealed class AuthView
     /// <summary>Counts the changes of users, roles and permissions; at least 1.</summary>
     public ulong Revision { get; }
 
+    /// <summary>Whether the cluster has ever continued from old data, so that clients may know a later state.</summary>
+    public bool IsRestored { get; init; }
+
     /// <summary>Finds a user; null when there is none.</summary>
     public AuthUser? Find(string name) => _users.Find(name);
 

@@ -11,4 +11,9 @@ internal interface IRevisionObserver
     /// kept.
     /// </summary>
     void OnRevision(long revision, ReadOnlySpan<KeyChange> changes);
+
+    /// <summary>Learns that the store has skipped to a revision, without any change.</summary>
+    void OnRaised(long revision)
+    {
+    }
 }

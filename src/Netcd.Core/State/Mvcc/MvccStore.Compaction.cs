@@ -64,6 +64,14 @@ internal sealed partial class MvccStore
         return EtcdError.None;
     }
 
+    /// <summary>Skips to a later revision, and compacts up to it. Call it on the apply loop, inside an entry.</summary>
+    internal void Raise(long revision)
+    {
+        _revision = revision;
+        _raises.Enqueue(revision);
+        Compact(revision, out _);
+    }
+
     /// <summary>Repeats the last compaction without keeping the record of a bumped revision. Apply loop only.</summary>
     internal void RemoveEmptyRecord()
     {

@@ -28,6 +28,7 @@ internal sealed partial class MvccStore : IRevisionHistory, IBackendObserver
     private long _revision = 1;
     private long _compacted = -1;
     private readonly List<KeyChange> _changes = [];
+    private readonly Queue<long> _raises = new();
     private readonly List<CompactionJob> _newJobs = [];
     private bool _isReplacing;
     private IRevisionObserver[] _observers = [];
@@ -125,6 +126,7 @@ internal sealed partial class MvccStore : IRevisionHistory, IBackendObserver
         }
 
         NotifyObserver();
+        NotifyRaisesBefore(long.MaxValue);
         StartJobs();
     }
 
@@ -205,6 +207,7 @@ internal sealed partial class MvccStore : IRevisionHistory, IBackendObserver
                 end++;
             }
 
+            NotifyRaisesBefore(revision);
             foreach (IRevisionObserver observer in _observers)
             {
                 observer.OnRevision(revision, changes[start..end]);
@@ -215,6 +218,18 @@ internal sealed partial class MvccStore : IRevisionHistory, IBackendObserver
 
         _changes.Clear();
         _changes.Capacity = Math.Min(_changes.Capacity, MaxKeptChanges);
+    }
+
+    private void NotifyRaisesBefore(long revision)
+    {
+        while (_raises.Count > 0 && _raises.Peek() < revision)
+        {
+            long raised = _raises.Dequeue();
+            foreach (IRevisionObserver observer in _observers)
+            {
+                observer.OnRaised(raised);
+            }
+        }
     }
 
     private void StartJobs()

@@ -124,12 +124,14 @@ internal sealed class WatchHub : IRevisionObserver, ISelectiveObserver, IDisposa
     /// history, or are canceled if those are compacted. Call it on the apply loop before the next
     /// <see cref="OnRevision"/>.
     /// </summary>
-    public void OnRestored()
+    public void OnRestored() => OnRaised(_history.CurrentRevision);
+
+    /// <inheritdoc/>
+    public void OnRaised(long revision)
     {
-        long newest = _history.CurrentRevision;
         lock (_table.Lock)
         {
-            _delivery.Continue(newest);
+            _delivery.Continue(revision);
         }
 
         _loop.Wake();

@@ -23,6 +23,9 @@ internal static class PeerHeaders
     /// <summary>Present if the sender can apply entries by the rules of the cluster version, as since 0.5.</summary>
     public const string ApplyRules = "X-Netcd-Apply-Rules";
 
+    /// <summary>Present if the sender applies the entry that raises the revision, as since 0.10.</summary>
+    public const string Raises = "X-Netcd-Raises";
+
     /// <summary>Oldest cluster version that the sender speaks with.</summary>
     public const string MinClusterVersion = "X-Min-Cluster-Version";
 
@@ -57,6 +60,7 @@ internal static class PeerHeaders
         headers.TryAddWithoutValidation(ServerVersion, sender.Versions.Server);
         headers.TryAddWithoutValidation(V2DirectoryUpdates, "1");
         headers.TryAddWithoutValidation(ApplyRules, "1");
+        headers.TryAddWithoutValidation(Raises, "1");
         headers.TryAddWithoutValidation(MinClusterVersion, EtcdVersion.MinCluster.ToString());
         headers.TryAddWithoutValidation(ClusterId, MemberIds.ToText(sender.ClusterId));
         headers.TryAddWithoutValidation(PeerUrls, string.Join(',', sender.PeerUrls));

@@ -56,6 +56,7 @@ internal static class SenderCheck
         {
             handler.OnRelease(from, version);
             handler.OnV2DirectoryUpdates(from, isNetcd);
+            handler.OnRaises(from, exchange.RequestHeaders.ContainsKey(PeerHeaders.Raises));
             handler.OnProgram(from, isNetcd ? PeerProgram.Netcd : PeerProgram.Etcd);
         }
 

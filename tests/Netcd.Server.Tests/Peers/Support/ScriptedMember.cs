@@ -122,6 +122,10 @@ internal sealed class ScriptedMember(ulong memberId, ulong clusterId) : IPeerHan
     {
     }
 
+    public void OnRaises(ulong from, bool isSupported)
+    {
+    }
+
     public void OnConnectionRefused(ulong id)
     {
     }

@@ -72,6 +72,7 @@ internal sealed class ReplayStore : IDisposable
                 Membership = new MembershipRequests(membership, _backend),
                 Store = _store,
                 Switch = new RuleSwitch(_backend, _store, log),
+                Raise = new RevisionRaise(_backend, _store, auth, log),
                 LeaseOwners = null,
                 Applied = null,
 

@@ -1,0 +1,212 @@
+using Netcd.Core.Host.Offline;
+using Netcd.Core.Replication.Consensus;
+using Netcd.Core.State.Mvcc;
+using Netcd.Core.Tests.Releases;
+using Netcd.Storage.Disk;
+using Netcd.Storage.Disk.Memory;
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Core.Tests.Clusters;
+
+/// <summary>The simulator's <c>restores</c> profile combines the ordinary cases, with crashes.</summary>
+public sealed class RestoredClusterTests
+{
+    private readonly HashSet<ulong> _gotRaise = [];
+    private TestCluster _cluster = null!;
+    private MemoryDisk _saved = null!;
+
+    private TestMember First => _cluster.Members[0];
+
+    private TestMember Last => _cluster.Members[^1];
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(30)]
+    public void Each_restore_continues_after_all_earlier_ones(int years)
+    {
+        Start(3, TimeSpan.FromDays(365 * years));
+        MemoryDisk oldest = _saved;
+        (long Revision, ulong Term) seen = Write();
+        foreach (string file in (string[])["oldest", "oldest", "new", "same", "oldest"])
+        {
+            _saved = file == "oldest" ? oldest : file == "new" ? Save() : _saved;
+            Restore();
+            _cluster.Start();
+
+            (long revision, ulong term) = Write();
+            Assert.InRange(revision, seen.Revision + 1, 100_000_000_000_000);
+            Assert.True(term > seen.Term);
+            seen = (revision, term);
+        }
+    }
+
+    [Theory]
+    [InlineData(-50)]
+    [InlineData(500)]
+    public void With_an_impossible_date_the_revision_still_rises_by_a_billion(int years)
+    {
+        Start(3);
+        Restore();
+        _cluster.Start();
+        Write();
+        _saved = Save();
+        long seen = Write().Revision;
+
+        Restore();
+        SetDate(TimeSpan.FromDays(365 * years));
+        _cluster.Start();
+
+        Assert.InRange(Write().Revision - seen, RevisionClock.Step - 10, RevisionClock.Step + 10);
+    }
+
+    [Theory]
+    [InlineData(0UL)]
+    [InlineData(1000UL)]
+    public void An_explicit_bump_is_exact_and_the_term_still_grows(ulong bump)
+    {
+        Start(3);
+        ulong seen = Write().Term;
+
+        Restore(bump);
+        _cluster.Start();
+
+        (long revision, ulong term) = Write();
+        Assert.Equal(3 + (long)bump, revision);
+        Assert.True(term > seen);
+    }
+
+    [Fact]
+    public void A_cluster_with_a_member_of_etcd_keeps_the_revision_of_the_restore()
+    {
+        Start(3);
+        Restore();
+        _cluster.Network.WithoutRaises.UnionWith([First.Url, Last.Url]);
+        _cluster.Members[1].Options = _cluster.Members[1].Options with { ElectionTimeout = TimeSpan.FromSeconds(0.5) };
+
+        _cluster.Start();
+
+        Assert.Equal(RevisionClock.Step + 3, Write().Revision);
+        Assert.Empty(_gotRaise);
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void A_late_member_gets_a_snapshot_only_if_it_cannot_apply_the_raise(bool isEtcd, bool othersRestart)
+    {
+        Start(3);
+        Restore();
+        _cluster.Network.WithoutRaises.UnionWith(isEtcd ? [Last.Url] : []);
+        TestMember[] early = [First, _cluster.Members[1]];
+        Array.ForEach(early, static member => member.Start());
+        _cluster.Run(() => early.All(static member => member.IsAnnounced));
+        if (othersRestart)
+        {
+            Array.ForEach(early, static member => member.Kill());
+            Array.ForEach(early, static member => member.Start());
+            _cluster.Run(() => early.All(static member => member.IsAnnounced));
+        }
+
+        ulong term = Write().Term;
+        _cluster.RunFor(TimeSpan.FromSeconds(10));
+
+        _cluster.Restart(Last);
+
+        Assert.Equal(term, Write().Term);
+        Assert.Equal((isEtcd, !isEtcd), (_cluster.Network.Snapshots > 0, _gotRaise.Contains(Last.Id)));
+    }
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, false)]
+    [InlineData(3, true)]
+    public void A_forced_member_raises_the_revision_once_if_the_others_were_a_quorum(int members, bool isRaised)
+    {
+        Start(members);
+        (long revision, ulong term) = Write();
+        _cluster.Running.ToList().ForEach(static member => member.Stop());
+
+        _cluster.Restart(First, First.Options with { ForceNewCluster = true });
+        (long forced, ulong forcedTerm) = Write();
+        _cluster.Restart(First);
+
+        Assert.Equal((isRaised, true), (forced > revision + 1, forcedTerm > term));
+        Assert.Equal(forced + 1, Write().Revision);
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void A_member_that_is_added_later_knows_of_the_restore(bool isForced, bool isEtcd)
+    {
+        Start(isForced ? 3 : 1);
+        Restore(bump: 0, members: isForced ? 0 : 1);
+        _cluster.Restart(First, First.Options with { ForceNewCluster = isForced });
+        TestMember added = _cluster.Add("new", options => options with
+        {
+            IsNewCluster = false,
+            InitialCluster = $"n0={First.Url},new=http://new:2380",
+        });
+        _cluster.Network.WithoutRaises.UnionWith(isEtcd ? [added.Url] : []);
+
+        MemberChanges.Add(_cluster, 0, added.Url, isLearner: true);
+        _cluster.Restart(added);
+
+        Write();
+        Assert.True(added.Member!.Auth.View.IsRestored);
+        Assert.Equal(isForced && !isEtcd, _gotRaise.Contains(added.Id));
+    }
+
+    private void Start(int members, TimeSpan dateOffset = default)
+    {
+        _cluster = new TestCluster(1, members);
+        _cluster.Network.Rewrite = message =>
+        {
+            _gotRaise.UnionWith(RaiseEntry.FindIn(message.Entries.Span) is null ? [] : [message.To]);
+            return message;
+        };
+        SetDate(dateOffset);
+        _cluster.Start();
+        Write();
+        _saved = Save();
+    }
+
+    private void SetDate(TimeSpan offset) => _cluster.Members.ToList().ForEach(m => m.CalendarOffset = offset);
+
+    private (long Revision, ulong Term) Write()
+    {
+        _cluster.Do(() => First.PutAsync("key", "value"));
+        _cluster.Agree();
+        return (First.Member!.Store.CurrentRevision, First.Member.Raft.View.Term);
+    }
+
+    private MemoryDisk Save()
+    {
+        _cluster.RunFor(TimeSpan.FromSeconds(2));
+        return First.Disk.Clone();
+    }
+
+    private void Restore(ulong? bump = null, int members = int.MaxValue)
+    {
+        _cluster.Running.ToList().ForEach(static member => member.Stop());
+        foreach (TestMember member in _cluster.Members.Take(members))
+        {
+            var options = new SnapshotRestoreOptions
+            {
+                SnapshotPath = "/old/member/snap/db",
+                SkipHashCheck = true,
+                Name = member.Options.Name,
+                DataDirectory = "/data",
+                InitialCluster = _cluster.InitialCluster,
+                PeerUrls = member.Url,
+                BumpRevision = bump,
+            };
+            member.Disk = _saved.Clone();
+            member.Disk.DeleteDirectory("/old");
+            member.Disk.Rename("/data", "/old");
+            new SnapshotRestore(options, member.Disk, _cluster.Clock, NullLog.Instance).Run();
+        }
+    }
+}
