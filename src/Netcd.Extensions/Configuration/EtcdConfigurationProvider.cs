@@ -270,7 +270,7 @@ internal sealed class EtcdConfigurationProvider : CheckedConfigurationProvider, 
     private string? Update(IEtcdClient etcd, SettingsSnapshot next, long revision, bool isFirst, CancellationToken stop)
     {
         if ((_current ?? _copy?.TryRead()) is { } known
-            && SettingsHistory.Check(etcd, _source.Range, known, next, revision, stop) is var history
+            && SettingsHistory.Check(etcd, _source.Range, known, next, revision, !isFirst, stop) is var history
             && history != Continuity.Continuous)
         {
             if (history == Continuity.Broken && next.Entries.Count == 0)

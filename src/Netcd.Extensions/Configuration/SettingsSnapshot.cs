@@ -11,6 +11,9 @@ internal sealed record SettingsSnapshot(IReadOnlyDictionary<string, string> Entr
     /// <summary>Describes a key that has no effect, or is null.</summary>
     public string? Conflict { get; private init; }
 
+    /// <summary>The revision at which each key was written. A copy does not have these.</summary>
+    private Dictionary<string, long> Written { get; init; } = [];
+
     /// <summary>Takes the entries of a range. Of several keys for one setting, the last one written applies.</summary>
     public static SettingsSnapshot Of(IEnumerable<EtcdEntry> range)
     {
@@ -39,8 +42,14 @@ internal sealed record SettingsSnapshot(IReadOnlyDictionary<string, string> Entr
         return new(settings.Values.ToDictionary(static e => e.Key.ToString(), static e => e.Value.ToString()), revision)
         {
             Conflict = conflict,
+            Written = settings.Values.ToDictionary(static e => e.Key.ToString(), static e => e.Revision),
         };
     }
+
+    /// <summary>Returns whether a key has another value than in earlier settings, but was not written since.</summary>
+    public bool Undoes(SettingsSnapshot earlier) => Written.Any(key =>
+        key.Value <= earlier.Revision && earlier.Entries.TryGetValue(key.Key, out string? value)
+        && value != Entries[key.Key]);
 
     /// <summary>Returns whether both have the same keys, values and revision.</summary>
     public bool Matches(SettingsSnapshot? other) =>

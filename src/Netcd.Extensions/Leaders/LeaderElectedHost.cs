@@ -67,7 +67,7 @@ internal sealed partial class LeaderElectedHost<[DynamicallyAccessedMembers(Dyna
                 var scoped = new Leadership(
                     leadership.Key, leadership.Revision, leadership.Lost, leadership.ProclaimAsync,
                     () => stopping.IsCancellationRequested ? default : leadership.DisposeAsync());
-                await ServeAsync(scoped, session, end.Token).ConfigureAwait(false);
+                await ServeAsync(scoped, session, clock, end.Token).ConfigureAwait(false);
                 return true;
             }
             catch (Exception e)
@@ -118,8 +118,13 @@ internal sealed partial class LeaderElectedHost<[DynamicallyAccessedMembers(Dyna
         }
     }
 
-    private async Task ServeAsync(Leadership leadership, IEtcdSession session, CancellationToken end)
+    private async Task ServeAsync(
+        Leadership leadership, IEtcdSession session, TimeProvider clock, CancellationToken end)
     {
+        // A lease can vanish without notice, as in a restore. The service is late only if it has had time to stop.
+        using var grace = new CancellationTokenSource(Timeout.InfiniteTimeSpan, clock);
+        TimeSpan time = options.TimeToLive < LongestPause ? options.TimeToLive / 6 : LongestPause / 6;
+        using CancellationTokenRegistration told = end.Register(() => grace.CancelAfter(time));
         AsyncServiceScope scope = services.CreateAsyncScope();
         await using ConfiguredAsyncDisposable _ = scope.ConfigureAwait(false);
         scope.ServiceProvider.GetRequiredService<LeadershipScope>().Leadership = leadership;
@@ -133,7 +138,7 @@ internal sealed partial class LeaderElectedHost<[DynamicallyAccessedMembers(Dyna
             }
             finally
             {
-                await StopAsync(service, session).ConfigureAwait(false);
+                await StopAsync(service, session, grace.Token).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException) when (end.IsCancellationRequested)
@@ -158,13 +163,23 @@ internal sealed partial class LeaderElectedHost<[DynamicallyAccessedMembers(Dyna
     }
 
     /// <summary>Waits until the service has ended, though others may be elected meanwhile: two instances in one process would be worse still.</summary>
-    private async Task StopAsync(TService service, IEtcdSession session)
+    private async Task StopAsync(TService service, IEtcdSession session, CancellationToken grace)
     {
-        using CancellationTokenRegistration late = session.Lost.UnsafeRegister(static host => ((LeaderElectedHost<TService>)host!).LogLate(), this);
+        int conditions = 2;
+        using CancellationTokenRegistration lost = session.Lost.Register(LogIfLate);
+        using CancellationTokenRegistration overdue = grace.Register(LogIfLate);
         await service.StopAsync(session.Lost).ConfigureAwait(false);
         if (service is BackgroundService { ExecuteTask: { } work })
         {
             await work.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        void LogIfLate()
+        {
+            if (Interlocked.Decrement(ref conditions) == 0)
+            {
+                LogLate(name);
+            }
         }
     }
 
@@ -179,8 +194,6 @@ internal sealed partial class LeaderElectedHost<[DynamicallyAccessedMembers(Dyna
             (service as IDisposable)?.Dispose();
         }
     }
-
-    private void LogLate() => LogLate(name);
 
     [LoggerMessage(1, LogLevel.Information, "Elected leader of \"{Election}\". Starting the service.")]
     private partial void LogElected(string election);
