@@ -18,6 +18,7 @@
 #   locks      lets the services, the .NET client and etcd's Go client contend for a lock, with 30 fresh seeds
 #   failover   compares what real clients and API servers see in each outage on netcd and on etcd, and combines each
 #              fault of one member with our clients and both proxies (needs root)
+#   restores   restores a cluster twice in each way, under real clients, two Patronis and an API server (needs root)
 #   drills     causes mishaps in real clusters, and recovers by following the advice that netcd prints
 #   operations  runs 100 fresh sequences of correct operations, such as migrations and restores, on real processes
 #   upgrade    upgrades a cluster from the previous release under load, and takes it back (needs the git history)
@@ -130,6 +131,11 @@ soak_failover() {
     UPSTREAM=$NETCD_REAL_ETCD/3.5.30 tests/chart/sick_member.py
 }
 
+soak_restores() {
+  prepare_interop_tests && prepare_kubernetes && locked install_newest_patroni &&
+    NETCD_RESTORES=all run_extended_tests tests/Netcd.Interop.Tests --filter RestoreTableTests
+}
+
 soak_drills() {
   local -x NETCD_DRILLS=all
   install_debian_packages libfaketime && prepare_interop_tests &&
@@ -211,7 +217,7 @@ size_of() {
       ;;
     operations) sed -n 's/^operations: //p' ;;
     workloads) sed -nE 's/^Workloads: ([0-9]+)/\1 workloads/p' ;;
-    clusters | locks | failover | drills | tenants)
+    clusters | locks | failover | restores | drills | tenants)
       awk '/^(Passed|Failed|Skipped)! / { failed += $4; passed += $6; skipped += $8 }
         END { if (passed + failed) printf "%d tests passed, %d failed, %d skipped\n", passed, failed, skipped }'
       ;;
@@ -222,8 +228,8 @@ size_of() {
 
 stages=("$@")
 (($# > 0)) ||
-  stages=(seeds planted threads processes calibrate workloads clusters locks failover drills upgrade chart space undo
-    operations replay tenants certificates)
+  stages=(seeds planted threads processes calibrate workloads clusters locks failover restores drills upgrade chart
+    space undo operations replay tenants certificates)
 for stage in "${stages[@]}"; do
   if ! declare -F "soak_$stage" >/dev/null; then
     sed -n '2,/^set /s/^# \?//p' scripts/soak.sh >&2

@@ -112,6 +112,19 @@ install_other_openssl() {
   )
 }
 
+# Patroni has checked the Raft term since 4.0.6. Only the soak uses this version, so it need not be pinned.
+install_newest_patroni() {
+  export NETCD_NEWEST_PATRONI=$test_tools/patroni-sid
+  [[ -d $NETCD_NEWEST_PATRONI ]] || (
+    state=$(mktemp -d)
+    trap 'rm -rf "$state"' EXIT
+    # shellcheck source=/dev/null
+    source scripts/debian.sh
+    use_debian "$state" sid && cd "$state" && apt-get -qq download patroni &&
+      dpkg-deb -x patroni_*.deb files && mv files/usr/lib/python3/dist-packages "$NETCD_NEWEST_PATRONI"
+  )
+}
+
 install_test_tools() {
   install_debian_packages || return
   install_npm_packages tests/Netcd.Interop.Tests/Classic/Clients || return

@@ -36,6 +36,25 @@ def repeat(operation, path, bodies):
         time.sleep(0.25)
 
 
+def names_of_maps(query: str) -> set[str]:
+    request = urllib.request.Request(f"https://127.0.0.1:{PORT}{MAPS}{query}", None, {"Authorization": "Bearer admin"})
+    with urllib.request.urlopen(request, timeout=10, context=TRUSTING) as response:
+        return {item["metadata"]["name"] for item in json.load(response)["items"]}
+
+
+def compare_cache() -> None:
+    """Fails while the watch cache has a map that does not exist, or lacks one that was just created."""
+    for number in itertools.count():
+        started = time.time()
+        try:
+            repeat("create", MAPS, [{"metadata": {"name": f"probe-{number}"}}])
+            cached = names_of_maps("?resourceVersion=0")
+            is_current = f"probe-{number}" in cached and cached <= names_of_maps("?limit=100000")
+            report("cache", started, None if is_current else "the cache is stale")
+        except OSError as error:
+            report("cache", started, error)
+
+
 os.chdir(DIRECTORY)
 subprocess.run(["openssl", "genrsa", "-out", "sa.key", "2048"], check=True)
 Path("tokens").write_text("admin,admin,1,system:masters\n")
@@ -49,6 +68,8 @@ server = subprocess.Popen([os.environ["KUBE"] + "/kube-apiserver", *flags.split(
 maps = ({"metadata": {"name": f"map-{number}"}} for number in itertools.count())
 threading.Thread(target=repeat, args=("write", MAPS, maps)).start()
 threading.Thread(target=repeat, args=("read", "/api/v1/namespaces/default", itertools.repeat(None))).start()
+if NAME == "restored":
+    threading.Thread(target=compare_cache).start()
 report("leader-watch", time.time())
 for line in server.stderr:
     if "watch chan error" in line:

@@ -38,6 +38,7 @@ func main() {
 	puts := flag.Int64("puts", 0, "the number of keys to put (0 runs all operations until the program is killed)")
 	logins := flag.Int("logins", 0, "the number of new clients that each log in and read a key")
 	renewals := flag.Int64("renewals", 0, "the number of renewals, each of which opens a lease stream")
+	restored := flag.String("restored", "", "a key to follow across restores, instead of the usual operations")
 	flag.Parse()
 	config := clientv3.Config{Endpoints: strings.Split(*endpoints, ","), DialTimeout: longTimeout, Logger: zap.NewNop()}
 	if *password != "" {
@@ -50,6 +51,9 @@ func main() {
 		return
 	}
 	client := must(clientv3.New(config))
+	if *restored != "" {
+		outlastRestores(client, *restored, *lock)
+	}
 	if *puts > 0 {
 		inParallel("put", *puts, func(ctx context.Context, n int64) (uint64, error) {
 			return put(ctx, client, fmt.Sprint("keys/", n))
