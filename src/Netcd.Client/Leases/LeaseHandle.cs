@@ -133,7 +133,7 @@ public sealed class LeaseHandle : IAsyncDisposable
         try
         {
             TimeSpan granted = TimeToLive;
-            (int Openings, ulong? Term) peer = default;
+            (int Openings, ulong? Term) peer = (0, null);
             while (granted > TimeSpan.Zero)
             {
                 asked = _clock.GetTimestamp();
@@ -148,7 +148,11 @@ public sealed class LeaseHandle : IAsyncDisposable
 
                     // A proxy keeps the stream open, so the term counts too.
                     (var before, peer) = (peer, (_stream.Openings, renewed.Header?.RaftTerm));
-                    _ = peer != before && OnReconnected is { } cleanup ? _leases.CleanUpAsync(cleanup) : null;
+                    if (before.Openings > 0 && peer != before && OnReconnected is { } cleanup)
+                    {
+                        _ = _leases.CleanUpAsync(cleanup);
+                    }
+
                     await Task.Delay(Timeouts.Clamp(granted) / 3, _clock, ended.Token).ConfigureAwait(false);
                 }
             }

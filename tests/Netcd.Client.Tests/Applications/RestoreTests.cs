@@ -97,7 +97,8 @@ public sealed class RestoreTests : IAsyncLifetime
     [InlineData(true)]
     public async Task A_released_lock_that_returns_is_deleted_and_other_keys_of_its_lease_stay(bool isHeldAgain)
     {
-        await using IEtcdSession session = await _etcd.OpenSessionAsync(TimeSpan.FromSeconds(9));
+        await using IEtcdSession session = await _etcd.OpenSessionAsync(TimeSpan.FromSeconds(15));
+        await _etcd.Leases.KeepAliveOnceAsync(session.LeaseId);
         await _direct.Leases.GrantAsync(600, session.LeaseId);
         var leased = new PutOptions { LeaseId = session.LeaseId };
         await using HeldLock kept = await session.LockAsync("kept");
