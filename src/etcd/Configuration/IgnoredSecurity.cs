@@ -25,6 +25,16 @@ internal sealed class IgnoredSecurity(FlagSettings used, ILog log)
         ]).Select(FlagTable.Get),
     ];
 
+    /// <summary>The flags of netcd alone that protect data or access. No deployment of etcd has these names.</summary>
+    private static readonly FlagSpec[] Protections =
+    [
+        .. ((string[])
+        [
+            "backup-to", "backup-key-file", "backup-keep", "backup-keep-weekly", "audit-log-path", "quota-file",
+            "max-user-rate", "max-connection-rate", "console-read-only",
+        ]).Select(FlagTable.Get),
+    ];
+
     private static readonly string[] Off = ["", "false", "f", "0", "no", "off"];
 
     /// <summary>Why the server must not start, or an empty string.</summary>
@@ -47,10 +57,13 @@ internal sealed class IgnoredSecurity(FlagSettings used, ILog log)
     public void CheckKey(string key, YamlNode node)
     {
         bool hasParts = node.Members.Count + node.Items.Count > 0;
-        Check($"the key {key}", key, hasParts ? node.KindName : node.Text);
-        foreach ((string name, YamlNode below) in node.Members)
+
+        // Nothing but the server reads this file, so a name that is nearly one of netcd's own is a typo.
+        string name = !hasParts && NearestFlag.ToKey(key) is { } near && Protections.Contains(near) ? near.Name : key;
+        Check($"the key {key}", name, hasParts ? node.KindName : node.Text);
+        foreach ((string part, YamlNode below) in node.Members)
         {
-            CheckKey($"{key}.{name}", below);
+            CheckKey($"{key}.{part}", below);
         }
     }
 
@@ -59,9 +72,10 @@ internal sealed class IgnoredSecurity(FlagSettings used, ILog log)
     {
         name = name.ToLowerInvariant();
         string side = name.Contains("peer", StringComparison.Ordinal) || name == "servercafile" ? "peer-" : "";
-        FlagSpec? exact = Exact(name, side);
+        FlagSpec? own = Own(name);
+        FlagSpec? exact = own ?? Exact(name, side);
         FlagSpec[] meant = exact is null ? Guess(name.Replace('_', '-'), side) : [exact];
-        if (meant is not [var main, ..] || used[main.Target].Text != main.DefaultValue.Text
+        if (meant is not [var main, ..] || IsReplaced(main, value)
             || Off.Append(main.Default).Contains(value, StringComparer.OrdinalIgnoreCase)
             || (main.Name == "host-whitelist" && value == "*"))
         {
@@ -72,7 +86,7 @@ internal sealed class IgnoredSecurity(FlagSettings used, ILog log)
             string.Join(" and ", meant.Select(flag => used.FromFile ? flag.ConfigKey : "--" + flag.Name));
 
         // A CA alone already keeps out callers without a certificate.
-        bool isCovered = main.IsBool && used[side + "trusted-ca-file"].Text.Length > 0;
+        bool isCovered = own is null && main.IsBool && used[side + "trusted-ca-file"].Text.Length > 0;
         if (exact is null || isCovered)
         {
             log.Warn(
@@ -85,6 +99,11 @@ internal sealed class IgnoredSecurity(FlagSettings used, ILog log)
                 + $"{replacement}{(used.FromFile ? " in the configuration file" : "")} instead, or remove it";
         }
     }
+
+    /// <summary>Finds netcd's own protection that has this name at any level, however its words are joined.</summary>
+    private static FlagSpec? Own(string name) => Array.Find(Protections, flag =>
+        NearestFlag.Letters(flag.Name) == NearestFlag.Letters(name)
+        || NearestFlag.Letters(flag.Name) == NearestFlag.Letters(name.Split('.')[^1]));
 
     /// <summary>Finds the restriction that has this name as a flag, or as a key at any level.</summary>
     private static FlagSpec? Exact(string name, string side)
@@ -113,4 +132,9 @@ internal sealed class IgnoredSecurity(FlagSettings used, ILog log)
                 && !near.Name.Contains("skip", StringComparison.Ordinal) ? [near]
             : [];
     }
+
+    // An operator who keeps only the ignored backup key could restore nothing.
+    private bool IsReplaced(FlagSpec flag, string ignored) => flag.Name == "backup-key-file"
+        ? used[flag.Target].Text == ignored || used["backup-to"].Text.Length == 0
+        : used[flag.Target].Text != flag.DefaultValue.Text;
 }

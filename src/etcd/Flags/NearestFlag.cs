@@ -33,5 +33,6 @@ internal static class NearestFlag
     }
 
     // data_dir, dataDir and data-dir differ in nothing else.
-    private static string Letters(string name) => string.Concat(name.Where(char.IsAsciiLetterOrDigit)).ToLowerInvariant();
+    public static string Letters(string name) =>
+        string.Concat(name.Where(char.IsAsciiLetterOrDigit)).ToLowerInvariant();
 }

@@ -46,6 +46,9 @@ public sealed class IgnoredSecurityTests
     [InlineData("ETCD_PEER_CA_FILE=ca", "--name=a", "set --peer-trusted-ca-file instead")]
     [InlineData("ETCD_CLIENT_CERT_AUTH=true", "--config-file=EMPTY", "client-transport-security.client-cert-auth")]
     [InlineData("ETCD_CLIENT_CERT_AUTH=0", "--config-file=EMPTY", null)]
+    [InlineData("ETCD_BACKUP_TO=b", "--config-file=EMPTY", "set backup-to")]
+    [InlineData("ETCD_BACKUP_KEYFILE=k", "--backup-to=b", "set --backup-key-file")]
+    [InlineData("ETCD_BACKUP_DIR=b", "--config-file=EMPTY", null)]
     [InlineData("ETCD_CA_FILE=", "--name=a", null)]
     [InlineData("ETCD_CA_FILE=ca", Https + "--trusted-ca-file=ca", null)]
     [InlineData("ETCD_CLIENT_CERTS_AUTH=false", "--name=a", null)]
@@ -77,6 +80,26 @@ public sealed class IgnoredSecurityTests
         HttpsKey + "client-transport-security:\n  client-cert-auth: true\n  trusted-ca-file: ca", "--client-cert-auth",
         null)]
     public void With_a_file_the_replacement_is_a_key(string lines, string flag, string? remedy) =>
+        Check(Start.WithFile(lines, flag), remedy);
+
+    [Theory]
+    [InlineData("backup-to: b", "--backup-key-file=k", "set backup-key-file in the configuration file")]
+    [InlineData("backup-to: b\nbackup-key-file: other", "--backup-key-file=k", "set backup-key-file")]
+    [InlineData("backup-to: b\nclient-transport-security:\n  backup-key-file: k", "--name=a", "set backup-key-file")]
+    [InlineData("backup-to: b\nbackup:\n  key-file: k", "--name=a", "set backup-key-file")]
+    [InlineData("backup-to: b\nbackup_key_file: k", "--name=a", "set backup-key-file")]
+    [InlineData("backup-to: b\nbackup-key-fiel: k", "--name=a", "set backup-key-file")]
+    [InlineData("backup-to: b", "--backup-keep=720h", "set backup-keep")]
+    [InlineData("name: a", "--backup-to=b", "set backup-to")]
+    [InlineData("name: a", "--audit-log-path=a", "set audit-log-path")]
+    [InlineData("name: a", "--quota-file=q", "set quota-file")]
+    [InlineData("name: a", "--console-read-only", "set console-read-only")]
+    [InlineData("backup-to: b\nbackup-key-file: k", "--backup-key-file=k", null)]
+    [InlineData("backup-to: b", "--backup-key-file=", null)]
+    [InlineData("backup-to: b", "--backup-interval=1s", null)]
+    [InlineData("name: a", "--backup-key-file=k", null)]
+    [InlineData("backup-tool:\n  keep: 3", "--max-user-rate=0", null)]
+    public void A_protection_that_only_netcd_has_is_never_ignored(string lines, string flag, string? remedy) =>
         Check(Start.WithFile(lines, flag), remedy);
 
     [Theory]

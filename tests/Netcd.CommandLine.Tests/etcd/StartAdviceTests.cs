@@ -25,6 +25,6 @@ public sealed class StartAdviceTests
 
     [Fact]
     public void Ignored_settings_are_recorded_unless_the_file_has_the_same_value() => Assert.Equal(
-        [("auto-rejon", "auto-rejoin"), ("--backup-to", "backup-to")],
-        Start.WithFile("name: a\nauto-rejon: true", "--name=a", "--backup-to=/b").Loaded!.IgnoredWithFile!);
+        [("auto-rejon", "auto-rejoin"), ("--data-dir", "data-dir")],
+        Start.WithFile("name: a\nauto-rejon: true", "--name=a", "--data-dir=/b").Loaded!.IgnoredWithFile!);
 }
