@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using Google.Protobuf;
 using Netcd.Backup.Recording;
 using Netcd.Client;
+using Netcd.CommandLine.Offline;
 using Netcd.Core.Host.Offline;
 using Netcd.Core.State.Backend;
 using Netcd.Core.State.Mvcc;
@@ -13,7 +14,6 @@ using Netcd.Protocol.Rpc;
 using Netcd.Rpc;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
-using Netcd.Storage.Disk.Local;
 using Netcd.Telemetry.Logging;
 
 namespace Netcd.Etcdctl.Commands;
@@ -217,8 +217,8 @@ internal sealed class ClientBackupSource(EtcdClient client, TimeProvider clock, 
     {
         // A change during the download then causes one copy too many, instead of being missed.
         _accessOfImage = await ReadAccessAsync(cancellation);
-        var disk = new LocalDisk();
-        string path = Path.Join(Path.GetTempPath(), "etcdctl-" + Path.GetRandomFileName());
+        var disk = new ScratchDisk();
+        string path = ScratchDisk.Database;
         SourceImage? image = null;
         try
         {
@@ -230,7 +230,7 @@ internal sealed class ClientBackupSource(EtcdClient client, TimeProvider clock, 
             {
                 content.Dispose();
                 database.Dispose();
-                disk.Delete(path);
+                disk.Dispose();
             })
             {
                 V2 = v2,
@@ -242,12 +242,12 @@ internal sealed class ClientBackupSource(EtcdClient client, TimeProvider clock, 
         catch
         {
             image?.Dispose();
-            disk.Delete(path);
+            disk.Dispose();
             throw;
         }
     }
 
-    private async Task DownloadAsync(LocalDisk disk, string path, CancellationToken cancellation)
+    private async Task DownloadAsync(ScratchDisk disk, string path, CancellationToken cancellation)
     {
         using IDiskFile file = disk.Open(path, OpenMode.CreateNew);
         long length = 0;

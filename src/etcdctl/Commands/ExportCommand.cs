@@ -16,6 +16,7 @@ using Netcd.Primitives;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Mvcc;
 using Netcd.Restoring;
+using Netcd.Storage.Disk;
 using Netcd.Storage.Disk.Local;
 
 namespace Netcd.Etcdctl.Commands;
@@ -122,7 +123,7 @@ internal sealed class ExportCommand(CtlContext context, Invocation invocation, K
     {
         bool isVerified = await _work.RunAsync(
             "verify", isBytes: true, progress => SnapshotFile.Verify(_disk, path, progress.Invoke));
-        long exported = await FromDatabaseAsync(path, revision);
+        long exported = await FromDatabaseAsync(_disk, path, revision);
         if (!isVerified)
         {
             context.Warn(AdjacentWal.FindWarning(_disk, path) is { } warning
@@ -149,21 +150,21 @@ internal sealed class ExportCommand(CtlContext context, Invocation invocation, K
             context.Warn($"Exporting the state as of {BackupTime.Show(time)}");
         }
 
-        using var scratch = new ScratchDirectory();
+        using ScratchDisk scratch = await _work.RunAsync(static () => new ScratchDisk());
         await _work.RunAsync("read backup", isBytes: true, progress =>
         {
             BackupCatalog catalog = BackupSelection.CatalogOf(archive);
             Chain chain = BackupSelection.Choose(catalog, archive, target, "etcdctl export", invocation);
             BackupSelection.WarnOfOtherHistories(catalog, archive, chain, context, invocation.Flags);
-            return new ChainReplay(archive, _disk, progress.Invoke).WriteTo(scratch.Database, chain, target);
+            return new ChainReplay(archive, scratch, progress.Invoke).WriteTo(ScratchDisk.Database, chain, target);
         });
-        return await FromDatabaseAsync(scratch.Database, 0);
+        return await FromDatabaseAsync(scratch, ScratchDisk.Database, 0);
     }
 
-    private Task<long> FromDatabaseAsync(string path, long wanted) => _work.RunAsync(
+    private Task<long> FromDatabaseAsync(IDisk disk, string path, long wanted) => _work.RunAsync(
         "export",
         isBytes: false,
-        progress => new OfflineKeys(selection.Key, progress.Invoke).Read(_disk, path, wanted, pair =>
+        progress => new OfflineKeys(selection.Key, progress.Invoke).Read(disk, path, wanted, pair =>
         {
             if (selection.Contains(pair.Key.Span))
             {

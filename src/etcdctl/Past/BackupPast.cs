@@ -5,7 +5,6 @@ using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Offline;
 using Netcd.Core.Host.Offline;
-using Netcd.Storage.Disk.Local;
 
 namespace Netcd.Etcdctl.Past;
 
@@ -111,10 +110,10 @@ internal sealed class BackupPast(ToolContext context, FlagValues flags, BackupAr
     private Chain Choose(RestoreTarget target) =>
         (target with { AcceptLoss = loss => Loss = loss }).ChooseFrom(_selected, archive);
 
-    private async Task<T> ReadAsync<T>(IChangeSink sink, Func<ChangeReader, T> read)
-    {
-        using var scratch = new ScratchDirectory();
-        return await _work.RunAsync("read backup", isBytes: true, progress =>
-            read(new ChangeReader(archive, new LocalDisk(), scratch.Database, sink, done => progress(done, 0))));
-    }
+    private Task<T> ReadAsync<T>(IChangeSink sink, Func<ChangeReader, T> read) =>
+        _work.RunAsync("read backup", isBytes: true, progress =>
+        {
+            using var disk = new ScratchDisk();
+            return read(new ChangeReader(archive, disk, ScratchDisk.Database, sink, done => progress(done, 0)));
+        });
 }

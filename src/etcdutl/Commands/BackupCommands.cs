@@ -91,11 +91,8 @@ internal static class BackupCommands
         bool isJson = Printer.From(context, invocation.Flags).Format == OutputFormat.Json;
         return GlobalFlags.Work(context, invocation.Flags).RunAsync("verify", isBytes: true, progress =>
         {
-            var disk = new LocalDisk();
-            RequireTemporaryDirectory();
-            string scratch = Path.Join(Path.GetTempPath(), "etcdutl-" + Path.GetRandomFileName());
-            using var cleanup = new HangupCleanup(scratch);
-            var check = new ChainCheck(new ChainReplay(archive, disk, progress.Invoke), disk, scratch);
+            using var disk = new ScratchDisk();
+            var check = new ChainCheck(new ChainReplay(archive, disk, progress.Invoke), disk, "/scratch");
             BackupCatalog catalog = Selected(CatalogOf(archive), archive, invocation.Flags);
             Chain[] chains = [.. catalog.Chains];
             (Chain Chain, HistoryHash? Hash, string? Error)[] results =
@@ -114,22 +111,6 @@ internal static class BackupCommands
                 ? $"{failed} of {chains.Length} full copies cannot be restored with their changes"
                 : "some recorded changes cannot be restored: put the missing files back, or delete those timelines");
         });
-    }
-
-    /// <summary>Keeps a read-only file system from being reported as a damaged backup.</summary>
-    private static void RequireTemporaryDirectory()
-    {
-        try
-        {
-            Directory.CreateDirectory(Path.Join(Path.GetTempPath(), "etcdutl-" + Path.GetRandomFileName())).Delete();
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            string variable = OperatingSystem.IsWindows() ? "TMP" : "TMPDIR";
-            throw new OfflineException(
-                $"the backup was not checked, because the temporary directory is not writable ({e.Message}): "
-                + $"set {variable} to a directory with room for the database");
-        }
     }
 
     private static JsonText ToJson((Chain Chain, HistoryHash? Hash, string? Error)[] results, string[] losses) =>

@@ -5,7 +5,7 @@ namespace Netcd.Interop.Tests.Tools;
 public sealed class HangupTests
 {
     [ExtendedFact]
-    public async Task A_hangup_during_an_export_leaves_no_database_behind()
+    public async Task A_killed_export_leaves_no_database_behind()
     {
         using var folder = new TempFolder();
         await using EtcdProcess server = await EtcdProcess.StartAsync(
@@ -18,15 +18,15 @@ public sealed class HangupTests
             cd "$DIR" && mkdir tmp && mkfifo pipe
             head -c 1000000 /dev/zero | $CTL put large >/dev/null
             until $CTL export --from backup --rev 2 >/dev/null; do sleep 0.2; done
-            env --default-signal=HUP TMPDIR="$DIR/tmp" $CTL export --from backup >pipe &
+            TMPDIR="$DIR/tmp" $CTL export --from backup >pipe &
             exec 3<pipe; read -r -u 3
-            find tmp -name db | wc -l
-            kill -HUP $!; wait $!; echo $?
-            find tmp -name 'etcdctl-*' | wc -l
+            find /proc/$!/fd -lname "$DIR/tmp/*" | wc -l
+            kill -KILL $!; wait $!; echo $?
+            find tmp -type f | wc -l
             """,
             folder,
             server.Endpoint);
 
-        Assert.Equal("1\n129\n0\n", result.StdoutText);
+        Assert.Equal("1\n137\n0\n", result.StdoutText);
     }
 }
