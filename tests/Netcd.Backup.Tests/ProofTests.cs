@@ -1,4 +1,5 @@
 using System.Text;
+using Google.Protobuf;
 using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
 using Netcd.Backup.Recording;
@@ -6,6 +7,9 @@ using Netcd.Backup.Restoring;
 using Netcd.Backup.Stores;
 using Netcd.Core.State.Backend;
 using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.V2;
+using Netcd.Protocol.Rpc;
+using Netcd.Simulation.Clients;
 using Netcd.Storage.Disk.Memory;
 
 namespace Netcd.Backup.Tests;
@@ -29,7 +33,7 @@ public sealed class ProofTests
     {
         SetKey('a');
         _store = new FolderStore(_disk, "/b");
-        _member = new RecordedMember(_store);
+        _member = new RecordedMember(_store, servesV2: true);
     }
 
     private int Proofs => _member.Log.ToString().Split(Proven).Length - 1;
@@ -147,28 +151,89 @@ public sealed class ProofTests
         Assert.Equal(0, Proofs);
     }
 
-    [Fact]
-    public void A_replay_in_slices_has_the_same_keys()
+    [Theory]
+    [InlineData(5)]
+    [InlineData(1000)]
+    public void A_replay_with_little_memory_has_the_same_keys_and_reads_no_more(int maxRecords)
     {
         _member.Record(Schedule);
-        for (int i = 0; i < 40; i++)
+        for (int i = 0; i < 80; i++)
         {
-            _member.Put(Google.Protobuf.ByteString.CopyFromUtf8($"{i}"), $"k{i % 13}");
+            _member.Put(ByteString.CopyFromUtf8($"{i}"), $"{new string('k', 2000)}{i % 13}");
         }
 
         _member.Compact();
         _member.Save("last");
-        var slices = new RecordSlices(maxRecords: 5, static _ => { });
-        (long sum, int records) = (0, 0);
-        new ChainReplay(new(_store, BackupKey.None), new MemoryDisk()) { Slices = slices }
+        (long sum, int kept, int reads, MemoryDisk disk) = (0, 0, 0, new());
+        var records = new ReplacedRecords(disk, "/keys", maxRecords, _ => reads++);
+        new ChainReplay(new(_store, BackupKey.None), disk) { Bounded = records }
             .Replay("/db", _member.Chains[^1], static _ => false, restored =>
             {
                 var reader = new BoltReader(restored);
-                sum = slices.Of(reader).Sum(slice => FingerprintTable.Read(slice(reader), long.MaxValue).Sum);
-                reader.ForEach(BucketId.Key, (_, _) => ++records > 0);
+                sum = records.FingerprintOf(reader);
+                reader.ForEach(BucketId.Key, (_, _) => ++kept > 0);
             });
 
-        Assert.Equal((_member.Machine.Member!.Store.AppliedFingerprint, 14), (sum, records));
+        Assert.Equal((_member.Machine.Member!.Store.AppliedFingerprint, 14), (sum, kept));
+        Assert.Equal(((2 * 81) + (3 * 14), false), (reads, disk.FileExists("/keys")));
+    }
+
+    [Theory]
+    [InlineData("leases, users or roles")]
+    [InlineData("v2 keys")]
+    public void A_proof_finds_a_change_that_has_no_revision(string lost)
+    {
+        _member.Record(Schedule, readKey: ReadKey);
+        _member.Call(lost == "v2 keys"
+            ? async member => await member.V2.ProposeAsync(new() { Method = "PUT", Path = "/1/a" }, default)
+            : async member => await Api.CallAsync(member, "", OperationKind.Grant, new LeaseGrantRequest { TTL = 99 }));
+        _member.Pass(1);
+        Chain chain = _member.Chains[^1];
+        Archive.Write(chain.Timeline.PathOf(chain.Segments[^1].Name), new byte[BackupArchive.SaltBytes], []);
+
+        _member.Until(() => Proofs == 1);
+
+        Assert.True(_member.Log.Has($"has other {lost}"), _member.Log.ToString());
+    }
+
+    [Fact]
+    public void Random_v2_requests_raise_no_false_alarm()
+    {
+        var random = new Random(1);
+        string[] values = ["", "a", "\udcff", new('b', 100)];
+        TimeSpan second = TimeSpan.FromSeconds(1);
+        _member.Record(Schedule with { ProofInterval = second, FullInterval = 4 * second }, readKey: ReadKey);
+        for (int i = 0; i < 400; i++)
+        {
+            var request = new V2Request
+            {
+                Method = random.GetItems(["PUT", "PUT", "POST", "DELETE"], 1)[0],
+                Path = $"/1/{random.Next(3)}" + (random.Next(3) > 0 ? $"/{random.Next(3)}" : ""),
+                Value = values[random.Next(values.Length)],
+                PrevValue = random.Next(4) == 0 ? values[random.Next(values.Length)] : "",
+                PrevExist = random.Next(4) == 0 ? true : null,
+                Directory = random.Next(5) == 0,
+                Recursive = random.Next(2) == 0,
+                Expiration = random.Next(3) == 0 ? _member.Machine.Member!.V2.Now + 1_234_567_891 : 0,
+            };
+            _member.Call(async member => await member.V2.ProposeAsync(request, default));
+            _member.Pass(i % 10 / 9);
+        }
+
+        Assert.True(_member.Machine.Member!.V2.Store.Index > 50);
+        Assert.True(Proofs > 10 && _member.Status.Losses == 0, _member.Log.ToString());
+    }
+
+    [Fact]
+    public void The_room_for_a_proof_follows_the_current_database()
+    {
+        _member.Record(Schedule, readKey: ReadKey);
+        _member.Put(ByteString.CopyFrom(new byte[1 << 20]));
+        _member.Pass(1);
+        _member.Machine.Disk.Capacity = long.MaxValue / 2;
+        _member.Machine.Disk.Capacity -= _member.Machine.Disk.FreeBytes("/data")!.Value - (512 << 20) - (1 << 19);
+
+        _member.Until(() => _member.Log.Has("has no room to restore"));
     }
 
     private BackupKey ReadKey() => BackupKey.Read(_disk, "/key");

@@ -5,9 +5,9 @@ using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
 using Netcd.Backup.Recording;
 using Netcd.Backup.Stores;
+using Netcd.Core.Host;
 using Netcd.Protocol.Rpc;
 using Netcd.Simulation.Cluster;
-using Netcd.Simulation.Runs;
 using Netcd.Simulation.World;
 using Netcd.Telemetry.Metrics;
 using Netcd.TestSupport;
@@ -22,10 +22,11 @@ internal sealed class RecordedMember
     private BackupRecorder? _recorder;
     private MetricRegistry _metrics = new();
 
-    public RecordedMember(IBackupStore store, TimeSpan calendarOffset = default)
+    public RecordedMember(IBackupStore store, TimeSpan calendarOffset = default, bool servesV2 = false)
     {
         _store = store;
-        var cluster = new SimCluster(_time, new ClusterSettings { Members = 1 }, new Trace(_time, null));
+        ReleaseMix releases = servesV2 ? ReleaseMix.Draw(new(1), 1, servesV2, changes: false) : ReleaseMix.Own;
+        var cluster = new SimCluster(_time, new ClusterSettings { Members = 1, Releases = releases }, new(_time, null));
         Machine = cluster.Machines[0];
         Machine.CalendarOffset = calendarOffset;
         cluster.StartAll();
@@ -92,6 +93,14 @@ internal sealed class RecordedMember
         Machine.Process!.After(
             TimeSpan.Zero, () => compacting = Machine.Member.Kv.CompactAsync(default, new(request)).AsTask());
         Until(() => compacting is { IsCompletedSuccessfully: true });
+    }
+
+    /// <summary>Runs a call in the member's process, and waits for its end.</summary>
+    public void Call(Func<EtcdMember, Task> call)
+    {
+        Task? running = null;
+        Machine.Process!.After(TimeSpan.Zero, () => running = call(Machine.Member!));
+        Until(() => running is { IsCompletedSuccessfully: true });
     }
 
     public void Save(string value)

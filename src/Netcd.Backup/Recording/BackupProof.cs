@@ -183,13 +183,12 @@ internal sealed class BackupProof(
             return ProofNote.Read;
         }
 
-        if (restored != expected.Digest)
+        if (restored.Value.DifferenceFrom(expected.Digest) is { } what)
         {
-            string what = restored.Value.Fingerprint == expected.Digest.Fingerprint ? "users or roles" : "keys";
             throw new OfflineException($"the restored backup has other {what} at revision {expected.Revision}");
         }
 
-        context.Log.Info("proved the backup: its restored keys and users equal this member's", fields);
+        context.Log.Info("proved the backup: its restored data equals this member's", fields);
         return ProofNote.Restored;
     }
 }

@@ -3,6 +3,7 @@ using Netcd.Core.Host;
 using Netcd.Core.Runtime.Scheduling;
 using Netcd.Core.Runtime.World;
 using Netcd.Core.State.Backend;
+using Netcd.Core.State.V2;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Mvcc;
 
@@ -94,6 +95,12 @@ internal sealed class MemberBackupSource(EtcdMember member) : IBackupSource
     /// <summary>Returns a path beside the database. The next start deletes a file that is left there.</summary>
     public string ProofPath => member.TemporaryPath("proof");
 
+    /// <summary>The current size of the member's database, in bytes.</summary>
+    public long DatabaseSize => member.Backend.Size;
+
+    /// <summary>Whether the member's version has v2 keys.</summary>
+    public bool HasV2 => member.V2.BackupView is not null;
+
     /// <summary>Returns what makes a long read yield to the member's clients.</summary>
     public PacedTransfer NewTransfer(IWorld world) => new(member.Backend.Pace, world);
 
@@ -101,11 +108,14 @@ internal sealed class MemberBackupSource(EtcdMember member) : IBackupSource
     /// <remarks>It blocks. The result is meaningless if the timeline has ended.</remarks>
     public (long Position, long Revision, DataDigest Digest) Capture()
     {
+        (long position, long revision, DataDigest digest, V2View? v2) = (0, 0, default, null);
         lock (member.Backend.Gate)
         {
-            return ((long)member.Backend.ConsistentIndex, member.Store.AppliedRevision,
-                DataDigest.Of(member.Store.AppliedFingerprint, member.Backend));
+            (position, revision) = ((long)member.Backend.ConsistentIndex, member.Store.AppliedRevision);
+            (digest, v2) = (DataDigest.Of(member.Store.AppliedFingerprint, member.Backend), member.V2.BackupView);
         }
+
+        return (position, revision, digest.With(v2, isShortened: false));
     }
 
     long? IBackupSource.FingerprintAt(long revision) => UnlessDamaged(() => member.Store.FingerprintAt(revision));

@@ -68,9 +68,11 @@ internal sealed class SourceImage(ReadTransaction database, long? position, Acti
             Transfer?.Advance(BlockBytes);
         }
 
-        foreach (byte[] piece in V2Appendix.For(database, V2).Chunk(BlockBytes))
+        foreach (ReadOnlyMemory<byte> piece in V2Appendix.For(database, V2))
         {
+            cancellation.ThrowIfCancellationRequested();
             yield return piece;
+            Transfer?.Advance(piece.Length);
         }
 
         // The check comes last for two reasons. It then covers damage that arose during the copy. And an unreadable

@@ -5,7 +5,7 @@ using Netcd.Core.Host.Offline;
 using Netcd.Core.Runtime.Scheduling;
 using Netcd.Core.Runtime.World;
 using Netcd.Core.State.Backend;
-using Netcd.Core.State.Mvcc;
+using Netcd.Core.State.V2;
 using Netcd.Storage.Disk;
 
 namespace Netcd.Backup.Recording;
@@ -27,27 +27,27 @@ internal sealed class TrialRestore(
     public long MissingBytes { get; private set; }
 
     // The member must still be able to grow and to defragment its database.
-    private long ReservedBytes => Math.Max(chain.Copy.Size, MinReservedBytes);
+    private long ReservedBytes => Math.Max(member.DatabaseSize, MinReservedBytes);
 
     /// <summary>Returns the digest of the restored data at a position, or null if the disk has no room.</summary>
     /// <exception cref="IOException">The store or the disk failed, or a file is missing or damaged.</exception>
     /// <exception cref="OfflineException">The database in the copy is damaged.</exception>
     public DataDigest? Restore(long position)
     {
-        var slices = new RecordSlices(Math.Max(10_000, world.AvailableMemory / MemoryPerRecord), Advance);
-        var replay = new ChainReplay(archive, world.Disk, OnProgress) { Slices = slices };
-        DataDigest? digest = null;
+        long maxRecords = Math.Max(10_000, world.AvailableMemory / MemoryPerRecord);
+        var records = new ReplacedRecords(world.Disk, member.ProofPath + "-keys", maxRecords, Advance);
+        var replay = new ChainReplay(archive, world.Disk, OnProgress) { Bounded = records };
+        DataDigest digest = default;
         try
         {
             world.Disk.Delete(member.ProofPath);
-            RequireRoom(chain.Copy.Size);
-            replay.Replay(member.ProofPath, chain, record => record.Position > position, restored =>
+            RequireRoom(Math.Max(chain.Copy.Size, member.DatabaseSize));
+            V2Store v2 = replay.Replay(member.ProofPath, chain, record => record.Position > position, restored =>
             {
                 var reader = new BoltReader(restored);
-                long sum = slices.Of(reader).Sum(slice => FingerprintTable.Read(slice(reader), long.MaxValue).Sum);
-                digest = DataDigest.Of(sum, reader);
-            });
-            return digest;
+                digest = DataDigest.Of(records.FingerprintOf(reader), reader);
+            }).V2;
+            return digest.With(member.HasV2 ? v2.View : null, isShortened: true);
         }
         catch (IOException) when (MissingBytes > 0)
         {

@@ -25,7 +25,12 @@ internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long
     /// Is set for a replay beside a running member. It bounds the memory, and the file is then synced in small steps,
     /// because a large write-back would hold up that member's WAL.
     /// </summary>
-    internal RecordSlices? Slices { get; init; }
+    internal ReplacedRecords? Bounded { get; init; }
+
+    // A proof holds the v2 keys beside those of its member, so it keeps only a hash of each value.
+    private Func<string, string>? V2Values => Bounded is null ? null : DataDigest.Shorten;
+
+    private ReplacedRecords Records => Bounded ?? new(disk, "", long.MaxValue, static _ => { });
 
     /// <summary>Writes the database as it was at a moment. The caller syncs the file, and deletes its folder after a failure.</summary>
     /// <returns>Its revision, and the time of its last change or of the copy.</returns>
@@ -56,7 +61,8 @@ internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long
     {
         Download(chain, path);
         V2Store v2 = ReadV2Keys(chain, path);
-        using var database = BoltDatabase.Open(disk, path, Unsynced with { NoSync = Slices is null }, NullLog.Instance);
+        using var database =
+            BoltDatabase.Open(disk, path, Unsynced with { NoSync = Bounded is null }, NullLog.Instance);
         if (database.Check() is [var problem, ..])
         {
             throw new OfflineException(
@@ -81,7 +87,7 @@ internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long
         {
             file.Write(block.Span, length);
             length += block.Length;
-            if (Slices is not null && length % BytesPerSync < block.Length)
+            if (Bounded is not null && length % BytesPerSync < block.Length)
             {
                 file.SyncData();
             }
@@ -94,7 +100,7 @@ internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long
     {
         try
         {
-            return V2Appendix.Read(disk, path) ?? new();
+            return V2Appendix.Read(disk, path, V2Values) ?? new();
         }
         catch (InvalidDataException e)
         {
@@ -113,7 +119,7 @@ internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long
         {
             using (WriteTransaction transaction = database.BeginWrite())
             {
-                var writer = new Writer(new BoltWriter(transaction), v2);
+                var writer = new Writer(new BoltWriter(transaction), v2, V2Values);
                 for (long end = done + BytesPerCommit; hasMore && done < end; hasMore = change.MoveNext())
                 {
                     change.Current.ApplyTo(writer);
@@ -127,23 +133,23 @@ internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long
 
             if (done >= nextPruning)
             {
-                CompactedHistory.Remove(database, Slices);
+                CompactedHistory.Remove(database, Records);
                 nextPruning = done + Math.Max(MinBytesBetweenPrunings, database.SizeInUse);
             }
         }
 
-        CompactedHistory.Remove(database, Slices);
+        CompactedHistory.Remove(database, Records);
         return reached;
     }
 
-    private sealed class Writer(BoltWriter database, V2Store v2) : IBackendWriter
+    private sealed class Writer(BoltWriter database, V2Store v2, Func<string, string>? v2Values) : IBackendWriter
     {
         public void Put(BucketId bucket, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
             database.Put(bucket, key, value);
 
         public void Delete(BucketId bucket, ReadOnlySpan<byte> key)
         {
-            if (bucket != BucketId.Meta || !V2Change.TryApply(key, v2))
+            if (bucket != BucketId.Meta || !V2Change.TryApply(key, v2, v2Values))
             {
                 database.Delete(bucket, key);
             }

@@ -1,7 +1,7 @@
+using System.Collections;
 using Netcd.Core.Host.Offline;
 using Netcd.Core.State.Backend;
 using Netcd.Core.State.Mvcc;
-using Netcd.Protocol.Codec;
 using Netcd.Storage.Bolt;
 
 namespace Netcd.Backup.Restoring;
@@ -12,68 +12,46 @@ internal static class CompactedHistory
     private const int DeletionsPerCommit = 20_000;
 
     /// <summary>Removes the records that the last compaction has made unreadable. The member that starts on the file marks it as finished.</summary>
-    /// <param name="database">The database.</param>
-    /// <param name="slices">Bounds the memory, unless it is null.</param>
-    public static void Remove(BoltDatabase database, RecordSlices? slices = null)
+    public static void Remove(BoltDatabase database, ReplacedRecords records)
     {
-        Func<IBackendReader, IBackendReader>[] parts;
+        (long compacted, BitArray replaced) = (0, new(0));
         using (ReadTransaction read = database.BeginRead())
         {
-            parts = slices?.Of(new BoltReader(read)) ?? [static all => all];
+            var reader = new BoltReader(read);
+            compacted = CompactionMeta.Read(reader, CompactionMeta.Scheduled);
+            if (compacted > CompactionMeta.Read(reader, CompactionMeta.Finished))
+            {
+                replaced = records.UpTo(reader, compacted);
+            }
         }
 
-        Span<byte> key = stackalloc byte[RevisionKey.TombstoneLength];
-        foreach ((Revision, bool)[] batch in parts.SelectMany(part => Find(database, part)).Chunk(DeletionsPerCommit))
+        // The records are deleted in their order, so that each page is written once.
+        byte[] next = [];
+        for (int number = 0; number < replaced.Length;)
         {
-            using WriteTransaction transaction = database.BeginWrite();
-            var writer = new BoltWriter(transaction);
-            foreach ((Revision revision, bool isTombstone) in batch)
+            List<byte[]> needless = [];
+            using (ReadTransaction read = database.BeginRead())
             {
-                writer.Delete(BucketId.Key, key[..RevisionKey.Write(key, revision, isTombstone)]);
+                read.TryGetBucket(BucketNames.Of(BucketId.Key), out ReadBucket keys);
+                BoltCursor cursor = keys.OpenCursor();
+                bool hasMore = cursor.Seek(next);
+                for (; number < replaced.Length && needless.Count < DeletionsPerCommit; hasMore = cursor.Next())
+                {
+                    // A tombstone at the compacted revision itself stays, for watches that begin there.
+                    RevisionKey.TryRead(cursor.Key, out Revision revision, out bool isTombstone);
+                    if (replaced[number++] || (isTombstone && revision.Main < compacted))
+                    {
+                        needless.Add(cursor.Key.ToArray());
+                    }
+                }
+
+                next = hasMore ? cursor.Key.ToArray() : [];
             }
 
-            transaction.Commit();
+            using WriteTransaction write = database.BeginWrite();
+            var writer = new BoltWriter(write);
+            needless.ForEach(key => writer.Delete(BucketId.Key, key));
+            write.Commit();
         }
-    }
-
-    private static List<(Revision Revision, bool IsTombstone)> Find(
-        BoltDatabase database, Func<IBackendReader, IBackendReader> part)
-    {
-        using ReadTransaction transaction = database.BeginRead();
-        IBackendReader reader = part(new BoltReader(transaction));
-        long compacted = CompactionMeta.Read(reader, CompactionMeta.Scheduled);
-        List<(Revision Revision, bool IsTombstone)> needless = [];
-        if (compacted <= CompactionMeta.Read(reader, CompactionMeta.Finished))
-        {
-            return needless;
-        }
-
-        var newest = new Dictionary<byte[], Revision>(ByteArrayComparer.Instance).GetAlternateLookup<ReadOnlySpan<byte>>();
-        reader.ForEach(BucketId.Key, (key, value) =>
-        {
-            if (!RevisionKey.TryRead(key, out Revision revision, out bool isTombstone) || revision.Main > compacted || !KeyValueView.TryParse(value, out KeyValueView pair))
-            {
-                return false;
-            }
-
-            if (newest.Remove(pair.Key, out _, out Revision replaced))
-            {
-                needless.Add((replaced, false));
-            }
-
-            // A tombstone at the compacted revision itself stays, for watches that begin there.
-            if (!isTombstone)
-            {
-                newest[pair.Key] = revision;
-            }
-            else if (revision.Main < compacted)
-            {
-                needless.Add((revision, true));
-            }
-
-            return true;
-        });
-        needless.Sort(static (a, b) => a.Revision.Main.CompareTo(b.Revision.Main));
-        return needless;
     }
 }

@@ -30,8 +30,12 @@ internal static class SnapshotStream
     {
         // The image can be open before the handler awaits it, which leaves the handler on the socket thread.
         await DiskWait.LeaveServingThread();
-        byte[] appendix = V2Appendix.For(image.Read, v2);
-        long total = image.Size + appendix.Length;
+
+        // Each message has the remaining length, so the v2 keys are encoded twice instead of being held in memory.
+        IEnumerable<ReadOnlyMemory<byte>> pieces = V2Appendix.For(image.Read, v2);
+        long total = image.Size + pieces.Sum(static piece => (long)piece.Length);
+        using IEnumerator<ReadOnlyMemory<byte>> appendix = pieces.GetEnumerator();
+        ReadOnlyMemory<byte> unsent = default;
         LogField[] size = [("total-bytes", image.Size), ("size", HumanBytes.Format((ulong)image.Size))];
         log.Info("sending database snapshot to client", size);
         using var sha256 = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -39,12 +43,7 @@ internal static class SnapshotStream
         for (long sent = 0; sent < total;)
         {
             await DiskWait.LeaveServingThread();
-            int length = sent < image.Size ? image.ReadAt(sent, batch) : (int)Math.Min(batch.Length, total - sent);
-            if (sent >= image.Size)
-            {
-                appendix.AsSpan((int)(sent - image.Size), length).CopyTo(batch);
-            }
-
+            int length = sent < image.Size ? image.ReadAt(sent, batch) : ReadAppendix();
             sha256.AppendData(batch, 0, length);
             for (int at = 0; at < length; at += ChunkBytes)
             {
@@ -71,5 +70,14 @@ internal static class SnapshotStream
 
         call.Write(last);
         log.Info("successfully sent database snapshot to client", size);
+
+        int ReadAppendix()
+        {
+            unsent = unsent.IsEmpty && appendix.MoveNext() ? appendix.Current : unsent;
+            int length = Math.Min(batch.Length, unsent.Length);
+            unsent[..length].CopyTo(batch);
+            unsent = unsent[length..];
+            return length;
+        }
     }
 }

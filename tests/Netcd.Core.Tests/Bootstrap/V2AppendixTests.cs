@@ -40,6 +40,21 @@ public sealed class V2AppendixTests
     }
 
     [Fact]
+    public void Many_keys_are_encoded_in_small_pieces()
+    {
+        Enumerable.Range(0, 3000).ToList().ForEach(i => Execute("PUT", $"/1/{i % 7}/key{i}"));
+        int length = _disk.ReadFile("/db").Length;
+        V2Appendix.AddTo(_disk, "/db", _store.View);
+        Assert.Equal(_store.View.NamesIn("/1/3"), V2Appendix.Read(_disk, "/db")!.View.NamesIn("/1/3"));
+
+        using var database = BoltDatabase.Open(_disk, "/db", new() { ReadOnly = true }, NullLog.Instance);
+        using ReadTransaction read = database.BeginRead();
+        int[] pieces = [.. V2Appendix.For(read, _store.View).Select(static piece => piece.Length)];
+        Assert.Equal(_disk.ReadFile("/db").Length - length, pieces.Sum());
+        Assert.InRange(pieces.Max(), 1, pieces.Sum() / 5);
+    }
+
+    [Fact]
     public void A_write_to_the_database_voids_the_appendix()
     {
         Execute("PUT", "/1/key");

@@ -1,6 +1,5 @@
 using System.IO.Hashing;
 using System.Text;
-using Netcd.Core.State.Backend;
 using Netcd.Protocol.Auth;
 
 namespace Netcd.Core.State.Auth;
@@ -38,22 +37,6 @@ internal static class AccessDigest
             {
                 sum += Hash(end, Hash(start, name + (ulong)access));
             }
-        }
-
-        return sum;
-    }
-
-    /// <summary>Hashes the stored form, which leaves nothing out. It is comparable only for one member.</summary>
-    public static ulong OfRecords(IBackendReader database)
-    {
-        ulong sum = 0;
-        foreach (BucketId bucket in (BucketId[])[BucketId.Auth, BucketId.AuthRoles, BucketId.AuthUsers])
-        {
-            database.ForEach(bucket, (key, value) =>
-            {
-                sum += Hash(value, Hash(key, (ulong)bucket));
-                return true;
-            });
         }
 
         return sum;

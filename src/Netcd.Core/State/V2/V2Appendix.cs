@@ -16,27 +16,33 @@ internal static class V2Appendix
     private const int PageBytes = 4096;
     private const int HeadBytes = 2 * PageBytes;
     private const int FooterBytes = 24;
+    private const int PieceBytes = 32 << 10;
 
     private static ReadOnlySpan<byte> Mark => "netcd-v2"u8;
 
-    /// <summary>Returns the bytes that follow an image. There are none if the store has no data.</summary>
-    public static byte[] For(ReadTransaction image, V2View? view) => Encode(view, head => image.ReadImage(0, head));
+    /// <summary>
+    /// Returns the bytes that follow an image. There are none if the store has no data. Each piece is valid until the
+    /// next one is asked for.
+    /// </summary>
+    public static IEnumerable<ReadOnlyMemory<byte>> For(ReadTransaction image, V2View? view) =>
+        Encode(view, head => image.ReadImage(0, head));
 
     /// <summary>Extends a database file that is closed.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public static void AddTo(IDisk disk, string path, V2View view)
     {
         using IDiskFile file = disk.Open(path, OpenMode.ReadWrite);
-        if (Encode(view, head => file.Read(head, 0)) is [_, ..] appendix)
+        foreach (ReadOnlyMemory<byte> piece in Encode(view, head => file.Read(head, 0)))
         {
-            file.Write(appendix, file.Length);
+            file.Write(piece.Span, file.Length);
         }
     }
 
     /// <summary>Reads a database or a snapshot file. The store has no members. Returns null if there is none.</summary>
+    /// <remarks>If <paramref name="replace"/> is given, the store has its result in place of each value.</remarks>
     /// <exception cref="IOException">The disk failed.</exception>
     /// <exception cref="InvalidDataException">The appendix is damaged.</exception>
-    public static V2Store? Read(IDisk disk, string path)
+    public static V2Store? Read(IDisk disk, string path, Func<string, string>? replace = null)
     {
         using IDiskFile file = disk.Open(path, OpenMode.Read);
         long end = file.Length / PageBytes * PageBytes;
@@ -49,34 +55,44 @@ internal static class V2Appendix
         }
 
         long length = ReadInt64LittleEndian(footer.AsSpan(8));
-        byte[] json = length > FooterBytes && length <= Math.Min(end, Array.MaxLength)
-            ? new byte[length - FooterBytes]
-            : throw new InvalidDataException("v2 store: the length is impossible");
-        file.Read(json, end - length);
+        if (length <= FooterBytes || length > Math.Min(end, Array.MaxLength))
+        {
+            throw new InvalidDataException("v2 store: the length is impossible");
+        }
+
+        using IFileMapping content = file.Map(end);
         var store = new V2Store();
-        store.Recover(json.AsSpan().TrimEnd((byte)0));
+        store.Recover(content.Slice(end - length, (int)length - FooterBytes).TrimEnd((byte)0), replace);
         return store;
     }
 
-    private static byte[] Encode(V2View? view, Action<byte[]> readHead)
+    private static IEnumerable<ReadOnlyMemory<byte>> Encode(V2View? view, Action<byte[]> readHead)
     {
         V2Node? data = view?.Root.WithChildren(view.Root.Children!.Remove(V2Path.ClusterPrefix[1..]));
         if (data is null || data.Children!.Values.All(static space => space.Children is { Count: 0 }))
         {
-            return [];
+            yield break;
         }
 
-        var json = new ArrayBufferWriter<byte>();
-        var history = new V2EventHistory(V2EventHistory.DefaultCapacity);
-        new V2Snapshot(new(data, view!.Index), history, new(new ulong[V2Statistics.Slots])).WriteTo(json);
         byte[] head = new byte[HeadBytes];
         readHead(head);
-        byte[] appendix = new byte[(json.WrittenCount + FooterBytes + PageBytes - 1) / PageBytes * PageBytes];
-        json.WrittenSpan.CopyTo(appendix);
-        Span<byte> footer = appendix.AsSpan(^FooterBytes);
-        Mark.CopyTo(footer);
-        WriteInt64LittleEndian(footer[8..], appendix.Length);
-        WriteUInt64LittleEndian(footer[16..], XxHash3.HashToUInt64(head));
-        return appendix;
+        var piece = new ArrayBufferWriter<byte>();
+        var history = new V2EventHistory(V2EventHistory.DefaultCapacity);
+        var snapshot = new V2Snapshot(new(data, view!.Index), history, new(new ulong[V2Statistics.Slots]));
+        long length = 0;
+        foreach (V2Node _ in snapshot.WriteInSteps(piece).Where(_ => piece.WrittenCount >= PieceBytes))
+        {
+            length += piece.WrittenCount;
+            yield return piece.WrittenMemory;
+            piece.ResetWrittenCount();
+        }
+
+        length += piece.WrittenCount;
+        byte[] end = new byte[((length + FooterBytes + PageBytes - 1) / PageBytes * PageBytes) - length];
+        Mark.CopyTo(end.AsSpan(^FooterBytes));
+        WriteInt64LittleEndian(end.AsSpan(^16), length + end.Length);
+        WriteUInt64LittleEndian(end.AsSpan(^8), XxHash3.HashToUInt64(head));
+        piece.Write(end);
+        yield return piece.WrittenMemory;
     }
 }

@@ -23,8 +23,9 @@ internal static class V2Change
     }
 
     /// <summary>Executes the request, unless the store has its effect already.</summary>
+    /// <remarks>A store that was read with a function that replaces its values needs the same one here.</remarks>
     /// <returns>False if the key is no such request.</returns>
-    public static bool TryApply(ReadOnlySpan<byte> key, V2Store store)
+    public static bool TryApply(ReadOnlySpan<byte> key, V2Store store, Func<string, string>? replace = null)
     {
         if (key.Length <= HeadBytes || key[0] != Mark || !V2RequestCodec.TryDecode(key[HeadBytes..], out var request))
         {
@@ -35,6 +36,9 @@ internal static class V2Change
         if (index >= store.Index)
         {
             store.SkipTo(index);
+            request = replace is null
+                ? request
+                : request with { Value = replace(request.Value), PrevValue = replace(request.PrevValue) };
             V2Executor.Execute(store, request, now: 0, changesDirectories: key[1] == 1);
         }
 

@@ -30,12 +30,19 @@ internal sealed class V2Snapshot
     internal V1Numbers? V1 { get; init; }
 
     /// <summary>Writes the JSON of a <c>.snap</c> file piece by piece; the writer may send pieces on while this runs.</summary>
-    public void WriteTo(IBufferWriter<byte> output)
+    public void WriteTo(IBufferWriter<byte> output) => _ = WriteInSteps(output).Count();
+
+    /// <summary>Does the same, but writes a node only when the next element is taken from the result.</summary>
+    public IEnumerable<V2Node> WriteInSteps(IBufferWriter<byte> output)
     {
         var json = new GoJsonWriter(output);
         json.BeginObject();
         json.Name("Root"u8);
-        V2TreeWriter.Write(json, View.Root);
+        foreach (V2Node written in V2TreeWriter.Write(json, View.Root))
+        {
+            yield return written;
+        }
+
         json.Name("WatcherHub"u8);
         json.BeginObject();
         json.Name("EventHistory"u8);

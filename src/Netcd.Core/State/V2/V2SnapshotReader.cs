@@ -6,12 +6,12 @@ namespace Netcd.Core.State.V2;
 internal static class V2SnapshotReader
 {
     /// <exception cref="InvalidDataException">It is not the JSON of a v2 store; the message says what is wrong.</exception>
-    public static V2Snapshot Read(ReadOnlySpan<byte> json)
+    public static V2Snapshot Read(ReadOnlySpan<byte> json, Func<string, string>? replace = null)
     {
         try
         {
             var reader = new Utf8JsonReader(json, V2JsonReading.Options);
-            return ReadStore(ref reader);
+            return ReadStore(ref reader, replace);
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
@@ -19,7 +19,7 @@ internal static class V2SnapshotReader
         }
     }
 
-    private static V2Snapshot ReadStore(ref Utf8JsonReader reader)
+    private static V2Snapshot ReadStore(ref Utf8JsonReader reader, Func<string, string>? replace)
     {
         V2Node? root = null;
         V2EventHistory? history = null;
@@ -35,7 +35,7 @@ internal static class V2SnapshotReader
             if (reader.ValueTextEquals("Root"u8))
             {
                 V2JsonReading.Next(ref reader);
-                root = V2TreeReader.Read(ref reader);
+                root = V2TreeReader.Read(ref reader, replace);
             }
             else if (reader.ValueTextEquals("WatcherHub"u8))
             {

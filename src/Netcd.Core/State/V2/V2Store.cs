@@ -108,9 +108,9 @@ internal sealed partial class V2Store
 
     /// <summary>Replaces the state by a saved one; running watches end as cleared. Apply loop.</summary>
     /// <exception cref="InvalidDataException">The JSON is not a v2 store; nothing has changed.</exception>
-    public void Recover(ReadOnlySpan<byte> json)
+    public void Recover(ReadOnlySpan<byte> json, Func<string, string>? replace = null)
     {
-        V2Snapshot loaded = V2SnapshotReader.Read(json);
+        V2Snapshot loaded = V2SnapshotReader.Read(json, replace);
         V2Node root = WithNamespaces(loaded.View.Root);
         _expiry.Clear();
         _expiry.AddTree("/", root);

@@ -7,7 +7,7 @@ namespace Netcd.Core.State.V2;
 internal static class V2TreeReader
 {
     /// <summary>Reads a node; the reader stands on its opening brace and ends on its closing one.</summary>
-    public static V2Node Read(ref Utf8JsonReader reader)
+    public static V2Node Read(ref Utf8JsonReader reader, Func<string, string>? replace = null)
     {
         V2JsonReading.Expect(ref reader, JsonTokenType.StartObject, "a node");
         var open = new Stack<Frame>();
@@ -41,6 +41,7 @@ internal static class V2TreeReader
             }
 
             open.Pop();
+            frame.Value = replace?.Invoke(frame.Value) ?? frame.Value;
             V2Node node = frame.Build();
             if (open.Count == 0)
             {

@@ -5,7 +5,8 @@ namespace Netcd.Core.State.V2;
 /// <summary>Writes a tree as the nested <c>Root</c> object of a snapshot, without recursion: directories may be nested without limit.</summary>
 internal static class V2TreeWriter
 {
-    public static void Write(GoJsonWriter json, V2Node root)
+    /// <summary>Writes one node for each element that is taken from the result.</summary>
+    public static IEnumerable<V2Node> Write(GoJsonWriter json, V2Node root)
     {
         var open = new Stack<Directory>();
         Begin(json, "/", root);
@@ -31,6 +32,8 @@ internal static class V2TreeWriter
             {
                 open.Push(new Directory(path, child));
             }
+
+            yield return child;
         }
     }
 
