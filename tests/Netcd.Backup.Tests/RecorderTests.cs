@@ -92,14 +92,17 @@ public sealed class RecorderTests
     }
 
     [Fact]
-    public void Another_key_than_that_of_the_location_is_an_alarm()
+    public void Only_a_missing_key_keeps_a_member_from_recording_beside_other_backups()
     {
         _cluster.BackupDisk.WriteFile("/key", "0123456789abcdefghijklmnopqrstuvwxyz"u8);
-        SimMachine other = _cluster.Machines[1];
-        var archive = new BackupArchive(_store, BackupKey.Read(_cluster.BackupDisk, "/key"));
-        other.Process!.After(TimeSpan.Zero, SimRecorder.Of(other, archive, new BackupSchedule(), _log).Start);
-        Until(() => _log.Has("another key setting"));
-        Assert.Single(TimelineId.AllIn(_store));
+        Start(_cluster.Machines[1], BackupKey.Read(_cluster.BackupDisk, "/key"));
+        Until(() => Chain.AllIn(_store).Length == 2);
+        Start(_cluster.Machines[2], BackupKey.None);
+        Until(() => _log.Has("are encrypted, but no key file is set"));
+        Assert.Equal(2, TimelineId.AllIn(_store).Length);
+
+        void Start(SimMachine machine, BackupKey key) =>
+            machine.Process!.After(TimeSpan.Zero, SimRecorder.Of(machine, new(_store, key), new(), _log).Start);
     }
 
     [Fact]

@@ -52,6 +52,18 @@ public sealed class S3StoreTests : SdkTest, IDisposable
         Assert.Single(_server.Requests);
     }
 
+    [ExtendedTheory]
+    [InlineData(403, "InvalidObjectState", nameof(FailureCause.Archived))]
+    [InlineData(403, "QuotaExceeded", nameof(FailureCause.Space))]
+    [InlineData(403, "AccessDenied", nameof(FailureCause.Denied))]
+    [InlineData(403, "InvalidAccessKeyId", nameof(FailureCause.Credentials))]
+    [InlineData(400, "InvalidRequest", nameof(FailureCause.Unknown))]
+    public void The_code_of_an_error_decides_its_cause(int status, string code, string cause)
+    {
+        _server.Script(Error(status, code));
+        Assert.Equal(cause, Assert.Throws<IOException>(() => _store.Read("t/f", 0, new byte[1])).Cause().ToString());
+    }
+
     [ExtendedFact]
     public void An_upload_has_a_signed_checksum()
     {

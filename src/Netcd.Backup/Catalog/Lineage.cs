@@ -20,7 +20,7 @@ internal sealed class Lineage
     /// <summary>The directory of the timeline that had data when this cluster began empty, or null.</summary>
     public string? Abandoned { get; set; }
 
-    /// <summary>Reads the lineage of a timeline. One that is missing or damaged proves nothing.</summary>
+    /// <summary>Reads the lineage of a timeline. One that cannot be read proves nothing.</summary>
     /// <exception cref="IOException">The store failed.</exception>
     public static Lineage Read(BackupArchive? archive, Timeline timeline)
     {
@@ -39,7 +39,7 @@ internal sealed class Lineage
             Timeline current = Timeline.Read(archive.Store, timeline.Id);
             return current.Lineages.Contains(name) ? new() : Read(archive, current);
         }
-        catch (Exception e) when (e is FormatException or OverflowException || BackupArchive.IsLost(e))
+        catch (Exception e) when (e is FormatException or OverflowException || BackupArchive.IsUnusable(e))
         {
             return new();
         }

@@ -1,3 +1,4 @@
+using Netcd.Backup.Format;
 using Netcd.Backup.Stores;
 
 namespace Netcd.Backup.Catalog;
@@ -35,6 +36,32 @@ internal sealed record Timeline(TimelineId Id, FullCopy[] Copies, Segment[] Segm
             Notes = [.. names.Where(static name => name == OutvotedName || ProofNote.Parse(name) is not null)],
             Lineages = [.. names.Where(static name => name.StartsWith(Lineage.Prefix, StringComparison.Ordinal))],
         };
+    }
+
+    /// <summary>
+    /// Returns whether its files need a key that an archive lacks. A damaged header looks like that of another key, so
+    /// one file that fits is enough to say no.
+    /// </summary>
+    /// <exception cref="IOException">The store failed.</exception>
+    public bool NeedsOtherKey(BackupArchive archive)
+    {
+        string?[] samples =
+            [Period?.Name, Lineages.LastOrDefault(), Segments.LastOrDefault()?.Name, Copies.LastOrDefault()?.Name];
+        bool hasOther = false;
+        foreach (string name in samples.OfType<string>())
+        {
+            try
+            {
+                _ = archive.Read(Id.PathOf(name)).Any();
+                return false;
+            }
+            catch (IOException e) when (BackupArchive.IsLost(e))
+            {
+                hasOther |= e.Cause() == FailureCause.Key;
+            }
+        }
+
+        return hasOther;
     }
 
     /// <summary>Each full copy with the segments that lead to the next one, or to the end.</summary>

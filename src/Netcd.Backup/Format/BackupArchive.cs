@@ -22,11 +22,25 @@ internal sealed class BackupArchive(IBackupStore store, BackupKey key)
     /// <summary>The key of its files.</summary>
     public BackupKey Key => key;
 
+    /// <summary>Further keys with which files may be read.</summary>
+    public IReadOnlyList<BackupKey> OtherKeys { get; init; } = [];
+
     private static ReadOnlySpan<byte> Magic => "netcdbk1"u8;
 
-    /// <summary>Returns whether a read failed because the file is missing or damaged, and not the store.</summary>
+    /// <summary>Returns whether a read failed because the file is missing, damaged, archived or of another key.</summary>
     internal static bool IsLost(Exception failure) =>
-        failure is FileNotFoundException or IOException { InnerException: InvalidDataException };
+        failure is FileNotFoundException or IOException { InnerException: InvalidDataException }
+        || failure.Cause() == FailureCause.Archived;
+
+    /// <summary>Returns whether a read failed for a cause that may spare other files. The file may be intact.</summary>
+    internal static bool IsUnusable(Exception failure) =>
+        IsLost(failure) || failure.Cause() is FailureCause.Unreadable or FailureCause.Denied;
+
+    /// <summary>
+    /// Returns an archive that also reads the files from before encryption was turned on. Anyone who can write to the
+    /// location can forge those, so a restore does not use it.
+    /// </summary>
+    internal BackupArchive WithUnencrypted() => new(store, key) { OtherKeys = [.. OtherKeys, BackupKey.None] };
 
     /// <summary>Writes a file.</summary>
     /// <param name="name">The file.</param>
@@ -60,7 +74,7 @@ internal sealed class BackupArchive(IBackupStore store, BackupKey key)
     private IEnumerable<ReadOnlyMemory<byte>> Read(string name, byte[] head)
     {
         using var file = new StoreReader(store, name, head);
-        using var cipher = new AesGcm(key.Derive(ReadHeader(file, name), name), TagBytes);
+        using var cipher = new AesGcm(ReadHeader(file, name), TagBytes);
         using var plain = new MemoryStream();
         for (long number = 0; TryOpenBlock(file, cipher, number, plain); number++)
         {
@@ -68,12 +82,13 @@ internal sealed class BackupArchive(IBackupStore store, BackupKey key)
         }
     }
 
-    /// <summary>Whether a file is a backup that was written with another key, or without one.</summary>
+    /// <summary>Whether a file is a backup that was written with none of the keys.</summary>
     /// <exception cref="IOException">The store failed.</exception>
     internal bool HasOtherKey(string name)
     {
         byte[] header = new byte[Magic.Length + SaltBytes + SHA256.HashSizeInBytes];
-        return store.Read(name, 0, header) == header.Length && header.StartsWith(Magic) && !header.EndsWith(Fingerprint(key, header[Magic.Length..^SHA256.HashSizeInBytes]));
+        return store.Read(name, 0, header) == header.Length && header.StartsWith(Magic)
+            && KeyOf(header[Magic.Length..^SHA256.HashSizeInBytes], header[^SHA256.HashSizeInBytes..]) is null;
     }
 
     private static byte[] Fingerprint(BackupKey key, byte[] salt) => key.Derive(salt, "fingerprint");
@@ -148,7 +163,10 @@ internal sealed class BackupArchive(IBackupStore store, BackupKey key)
         }
     }
 
-    /// <returns>The salt.</returns>
+    private BackupKey? KeyOf(byte[] salt, byte[] fingerprint) =>
+        OtherKeys.Prepend(key).FirstOrDefault(candidate => fingerprint.SequenceEqual(Fingerprint(candidate, salt)));
+
+    /// <returns>The key of the file's blocks.</returns>
     private byte[] ReadHeader(StoreReader file, string name)
     {
         if (!Magic.SequenceEqual(file.Take(Magic.Length)))
@@ -157,18 +175,19 @@ internal sealed class BackupArchive(IBackupStore store, BackupKey key)
         }
 
         byte[] salt = file.Take(SaltBytes);
-        byte[] expected = Fingerprint(key, salt);
-        byte[] found = file.Take(expected.Length);
-        if (found.SequenceEqual(expected))
+        byte[] found = file.Take(SHA256.HashSizeInBytes);
+        if (KeyOf(salt, found) is { } fitting)
         {
-            return salt;
+            return fitting.Derive(salt, name);
         }
 
-        string problem = key == BackupKey.None ? "is encrypted: name its key with --key-file"
-            : found.SequenceEqual(Fingerprint(BackupKey.None, salt)) ? "was written without a key: leave out --key-file"
-            : "was encrypted with another key than the one in --key-file";
-        throw new IOException(
-            $"the backup {Path.GetDirectoryName(name)} in {store.Location} {problem}",
-            new InvalidDataException(problem));
+        string problem = found.SequenceEqual(Fingerprint(BackupKey.None, salt))
+            ? "was written without a key: leave out --key-file"
+            : (key == BackupKey.None
+                ? "is encrypted: name its key with --key-file"
+                : "was encrypted with another key: add that with a further --key-file")
+                + " (if there is no such key, the file's header is damaged)";
+        throw new IOException($"{name} in {store.Location} {problem}", new InvalidDataException(problem))
+            .Because(FailureCause.Key);
     }
 }

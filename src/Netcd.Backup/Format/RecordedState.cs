@@ -12,6 +12,9 @@ internal sealed class RecordedState : IBackendWriter
     /// <summary>The last pair up to the revision, or null. Releases before 0.7 have no other evidence.</summary>
     public byte[]? LastPut { get; private set; }
 
+    /// <summary>Whether the segment could not be read.</summary>
+    public bool IsUnread { get; private init; }
+
     /// <summary>
     /// Records a fingerprint as the deletion of a meta key that never exists. Every release can restore that, and it
     /// leaves no trace in the database.
@@ -23,7 +26,7 @@ internal sealed class RecordedState : IBackendWriter
         change.Delete(BucketId.Meta, key);
     }
 
-    /// <summary>Reads a segment, if there is one. A file that is missing or damaged has no evidence.</summary>
+    /// <summary>Reads a segment, if there is one. A file that cannot be read has no evidence.</summary>
     public static RecordedState Read(BackupArchive? archive, string? segment, long revision)
     {
         var state = new RecordedState();
@@ -42,9 +45,9 @@ internal sealed class RecordedState : IBackendWriter
 
             return state;
         }
-        catch (IOException e) when (BackupArchive.IsLost(e))
+        catch (IOException e) when (BackupArchive.IsUnusable(e))
         {
-            return new();
+            return new() { IsUnread = true };
         }
     }
 

@@ -11,5 +11,6 @@ internal sealed record BackupLoss(TimelineId Timeline, string Cause, long First,
 {
     public const string MissingFile = "missing file";
     public const string DamagedFile = "damaged file";
+    public const string ArchivedFile = "archived file";
     public const string OtherData = "wrong data";
 }

@@ -1,6 +1,7 @@
 using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
 using Netcd.Backup.Restoring;
+using Netcd.Backup.Stores;
 using Netcd.Core.Host.Offline;
 using Netcd.Telemetry.Logging;
 
@@ -21,7 +22,7 @@ internal sealed class BackupProof(
     RecordingContext context, MemberBackupSource member, TimelineStart start, TimelineFiles files,
     FullCopyWriter copies)
 {
-    public const string Step = "prove the backup";
+    private const string Step = "prove the backup";
 
     private const int MaxDoublings = 10;
 
@@ -45,7 +46,7 @@ internal sealed class BackupProof(
         TimeSpan pause = Interval < MaxPause ? Interval : MaxPause;
 
         // This only publishes the time of the last proof. The first attempt reports a store that fails.
-        await ((Task)OpenLedgerAsync(context.Archive))
+        await ((Task)OpenLedgerAsync(new(context.Archive.Store, context.Archive.Key)))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         while (!cancellation.IsCancellationRequested && start.Changes.ClosedBecause is null)
         {
@@ -54,7 +55,8 @@ internal sealed class BackupProof(
             await context.PauseAsync(backoff < Interval ? backoff : Interval, cancellation);
             if (!cancellation.IsCancellationRequested && copies.HasCopy && (Now >= _due || _due - Now > Interval))
             {
-                bool isDone = await context.Status.TryAsync(Step, () => ProveIfDueAsync(cancellation), cancellation);
+                bool isDone = await context.Status.TryAsync(
+                    Step, () => ProveIfDueAsync(cancellation), cancellation, FailureCause.Proof);
                 Status.Failures = isDone ? 0 : Status.Failures + (cancellation.IsCancellationRequested ? 0 : 1);
             }
         }
@@ -147,9 +149,11 @@ internal sealed class BackupProof(
 
             string cause = e is FileNotFoundException ? BackupLoss.MissingFile
                 : e is OfflineException ? BackupLoss.OtherData
+                : e.Cause() == FailureCause.Archived ? BackupLoss.ArchivedFile
                 : BackupLoss.DamagedFile;
             context.Status.OnLoss(new(start.Id, cause, copy.Revision, expected.Revision), e.Message);
             start.Changes.Close("its proof has failed");
+            e.Because(FailureCause.Proof);
             throw;
         }
     }

@@ -11,8 +11,7 @@ namespace Netcd.Backup.Recording;
 /// <summary>A continuous backup: records one timeline, and begins the next whenever changes were missed.</summary>
 internal sealed class BackupRecorder(IBackupSource source, BackupArchive archive, BackupSchedule schedule, IWorld world, MetricRegistry metrics, ILog log)
 {
-    public const string KeyStep = "read the backup key file";
-
+    private const string KeyStep = "read the backup key file";
     private const string BeginStep = "begin a timeline";
 
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(5);
@@ -20,7 +19,7 @@ internal sealed class BackupRecorder(IBackupSource source, BackupArchive archive
     private static readonly TimeSpan MaxRetryPause = TimeSpan.FromSeconds(5);
 
     private volatile RecordingContext _context =
-        new(source, archive, schedule, new BackupStatus(world.Clock, metrics, log), world, log);
+        new(source, archive.WithUnencrypted(), schedule, new BackupStatus(world.Clock, metrics, log), world, log);
 
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
@@ -90,11 +89,8 @@ internal sealed class BackupRecorder(IBackupSource source, BackupArchive archive
         {
             if (HasOtherKey)
             {
-                _context = _context with
-                {
-                    Archive = new(_context.Archive.Store, _newKey!),
-                    HasNewKey = start is not null,
-                };
+                var rekeyed = new BackupArchive(_context.Archive.Store, _newKey!);
+                _context = _context with { Archive = rekeyed.WithUnencrypted() };
             }
 
             var changes = new ChangeBuffer(_context.World.Clock, backlog);
@@ -122,7 +118,8 @@ internal sealed class BackupRecorder(IBackupSource source, BackupArchive archive
             }
 
             BackupKey known = _newKey ?? _context.Archive.Key;
-            await Status.TryAsync(KeyStep, () => _context.InBackgroundAsync(() => _newKey = ReadKey()), stop);
+            await Status.TryAsync(
+                KeyStep, () => _context.InBackgroundAsync(() => _newKey = ReadKey()), stop, FailureCause.Key);
             if (_newKey?.IsSameAs(known) == false)
             {
                 Status.OnKeyChanged();
@@ -169,7 +166,7 @@ internal sealed class BackupRecorder(IBackupSource source, BackupArchive archive
         {
             // No failure may end the recorder, or the backup would stop without a sign.
             Status.Gap(e.Message);
-            Status.Note(BeginStep, e.Message);
+            Status.Note(BeginStep, e.Message, e.Cause());
             return false;
         }
         finally

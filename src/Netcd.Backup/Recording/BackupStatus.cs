@@ -13,15 +13,6 @@ internal sealed class BackupStatus
 
     private static readonly TimeSpan LossLifetime = TimeSpan.FromDays(1);
 
-    // Errors can quote settings, so the metrics, which need no login, name only the kind of cause.
-    private static readonly (string Cause, string[] Words)[] Causes =
-    [
-        ("key", [BackupRecorder.KeyStep, "another key setting"]),
-        ("credentials", ["credentials", "HTTP 401", "HTTP 403"]),
-        ("space", TimelineFiles.FullWords),
-        ("proof", [BackupProof.Step]),
-    ];
-
     private readonly Dictionary<string, string> _causes = [];
     private readonly Counter _losses;
     private readonly Counter _keyChanges;
@@ -165,11 +156,11 @@ internal sealed class BackupStatus
         {
             try
             {
-                return archive.HasOtherKey(timeline.Id.PathOf(timeline.Copies[^1].Name));
+                return timeline.NeedsOtherKey(archive);
             }
-            catch (FileNotFoundException)
+            catch (IOException e) when (BackupArchive.IsUnusable(e))
             {
-                // Another member has just let it expire.
+                // An old file must not stop the recording.
                 return false;
             }
         }
@@ -184,7 +175,8 @@ internal sealed class BackupStatus
 
     /// <summary>Runs a step and notes how it went. No failure of a backup may stop the member, so all are caught.</summary>
     /// <returns>Whether it succeeded.</returns>
-    internal async Task<bool> TryAsync(string step, Func<Task> work, CancellationToken cancellation)
+    internal async Task<bool> TryAsync(
+        string step, Func<Task> work, CancellationToken cancellation, FailureCause usual = FailureCause.Unknown)
     {
         try
         {
@@ -196,7 +188,7 @@ internal sealed class BackupStatus
         {
             if (!cancellation.IsCancellationRequested)
             {
-                Note(step, e.Message);
+                Note(step, e.Message, LabelOf(e.Cause()) is null ? usual : e.Cause());
             }
 
             return false;
@@ -204,14 +196,14 @@ internal sealed class BackupStatus
     }
 
     /// <summary>Notes why a step failed; null: it succeeded.</summary>
-    internal void Note(string step, string? error)
+    internal void Note(string step, string? error, FailureCause cause = FailureCause.Unknown)
     {
         lock (_gate)
         {
             _causes.Remove(step);
-            if (error is not null && CauseOf($"{step}: {error}") is { } cause)
+            if (error is not null && LabelOf(cause) is { } label)
             {
-                _causes[step] = cause;
+                _causes[step] = label;
             }
 
             if (error is null)
@@ -235,8 +227,13 @@ internal sealed class BackupStatus
         }
     }
 
-    private static string? CauseOf(string failure) => Array.Find(
-        Causes, known => known.Words.Any(words => failure.Contains(words, StringComparison.OrdinalIgnoreCase))).Cause;
+    // Errors can quote settings, so the metrics, which need no login, name only the kind of cause.
+    private static string? LabelOf(FailureCause cause) => cause switch
+    {
+        FailureCause.Unknown or FailureCause.Unreadable => null,
+        FailureCause.Denied => LabelOf(FailureCause.Credentials),
+        _ => cause.ToString().ToLowerInvariant(),
+    };
 
     private static KeyValuePair<string[], double> Series(params string[] labels) => new(labels, 1);
 
@@ -244,7 +241,7 @@ internal sealed class BackupStatus
     {
         metrics.GaugesFrom(
             "netcd_backup_failure",
-            "1 for each known cause for which the continuous backup fails: key, credentials, space or proof.",
+            "1 for each known cause of a failing backup: key, credentials, space, archived, deletion or proof.",
             ["cause"],
             () =>
             {

@@ -27,15 +27,18 @@ internal sealed class ProofLedger(RecordingContext context, BackupArchive archiv
     [
         .. from timeline in TimelineId.AllIn(archive.Store)
            where timeline.ClusterId == own.ClusterId
-           from name in archive.Store.ListAfter(timeline.Folder, ProofNote.Prefix)
-           let note = ProofNote.Parse(name)
-           where note?.Time <= Now + MaxClockDifference && HasThisKey(timeline.PathOf(name))
+           from kind in archive.Store.ListAfter(timeline.Folder, ProofNote.Prefix).Select(ProofNote.Parse)
+               .OfType<ProofNote>().Where(note => note.Time <= Now + MaxClockDifference).GroupBy(note => note.Kind)
+           where HasThisKey(timeline.PathOf(kind.MaxBy(static note => note.Time)!.Name))
+           from note in kind
            select (timeline, note),
     ];
 
     /// <summary>Returns whether another member has begun a restore before a time, and may still be at it.</summary>
     public bool IsClaimed(DateTimeOffset before) => _notes.Any(it => it.Note.Kind == ProofNote.Begun
         && it.Timeline.MemberId != own.MemberId && Now - it.Note.Time < ClaimLifetime
+        && !_notes.Any(end => end.Timeline == it.Timeline && end.Note.Kind != ProofNote.Begun
+            && end.Note.Time >= it.Note.Time)
         && (it.Note.Time, it.Timeline.MemberId).CompareTo((before, own.MemberId)) < 0);
 
     /// <summary>Stores a note in place of this timeline's earlier ones of that kind, and returns its time.</summary>
@@ -48,14 +51,14 @@ internal sealed class ProofLedger(RecordingContext context, BackupArchive archiv
         return note.Time;
     }
 
-    /// <summary>Deletes this timeline's notes of a kind.</summary>
+    /// <summary>Deletes this timeline's notes of a kind, if the store allows that.</summary>
     public void Remove(string kind, ProofNote? except = null)
     {
         foreach ((_, ProofNote note) in _notes.Where(it => it.Timeline == own && it.Note.Kind == kind).Distinct())
         {
-            if (note != except)
+            if (note != except && !context.TryDelete(own.PathOf(note.Name)))
             {
-                archive.Store.Delete(own.PathOf(note.Name));
+                return;
             }
         }
     }
@@ -70,9 +73,9 @@ internal sealed class ProofLedger(RecordingContext context, BackupArchive archiv
         {
             return !archive.HasOtherKey(name);
         }
-        catch (FileNotFoundException)
+        catch (IOException e) when (BackupArchive.IsUnusable(e))
         {
-            // Its member has just replaced it.
+            // Its member has just replaced it, or it is old and archived.
             return false;
         }
     }

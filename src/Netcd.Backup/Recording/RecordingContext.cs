@@ -8,9 +8,6 @@ namespace Netcd.Backup.Recording;
 /// <summary>What the parts of a recorder share.</summary>
 internal sealed record RecordingContext(IBackupSource Source, BackupArchive Archive, BackupSchedule Schedule, BackupStatus Status, IWorld World, ILog Log)
 {
-    /// <summary>Whether the key file was replaced during the recording, so that the backups have another key.</summary>
-    public bool HasNewKey { get; init; }
-
     /// <summary>Is called in the background after a full copy was verified, unless it is null.</summary>
     public Action? OnCopySaved { get; init; }
 
@@ -35,6 +32,24 @@ internal sealed record RecordingContext(IBackupSource Source, BackupArchive Arch
     /// <summary>Writes a file in the background.</summary>
     public Task WriteAsync(string name, IEnumerable<ReadOnlyMemory<byte>> blocks, Func<bool> isUrgent) =>
         InBackgroundAsync(() => Archive.Write(name, RandomBytes(BackupArchive.SaltBytes), blocks, isUrgent));
+
+    /// <summary>
+    /// Deletes a file that does no harm if it stays, because some buckets refuse every deletion. Blocks.
+    /// </summary>
+    /// <returns>Whether it is gone.</returns>
+    public bool TryDelete(string name)
+    {
+        try
+        {
+            Archive.Store.Delete(name);
+            return true;
+        }
+        catch (IOException e)
+        {
+            Log.Debug("failed to delete a needless backup file", [("file", name), ("error", e.Message)]);
+            return false;
+        }
+    }
 
     /// <summary>Records that a majority has contradicted the end of a timeline.</summary>
     public Task MarkOutvotedAsync(TimelineId timeline)

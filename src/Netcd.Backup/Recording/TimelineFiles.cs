@@ -13,9 +13,6 @@ namespace Netcd.Backup.Recording;
 internal sealed class TimelineFiles(
     RecordingContext context, TimelineId timeline, ChangeBuffer changes, Lineage lineage)
 {
-    /// <summary>The words by which a store says that it is full.</summary>
-    public static readonly string[] FullWords = ["no space left", "quota", "HTTP 507"];
-
     private const string ExpiryStep = "delete expired files";
 
     // This guards the lineage too.
@@ -68,7 +65,7 @@ internal sealed class TimelineFiles(
     {
         lock (_deleting)
         {
-            long[] outdated = [.. lineage.States.Keys.Except([changes.StartRevision, last?.Revision ?? 0])];
+            long[] outdated = [.. lineage.States.Keys.Where(at => at > changes.StartRevision && at != last?.Revision)];
             Array.ForEach(outdated, revision => lineage.States.Remove(revision));
             if (next.Fingerprint is { } fingerprint)
             {
@@ -103,7 +100,7 @@ internal sealed class TimelineFiles(
             if (!isSound)
             {
                 context.Log.Warn("deleting a new full copy that cannot be read back", [("file", name)]);
-                Store.Delete(name);
+                context.TryDelete(name);
             }
         });
         return isSound;
@@ -159,17 +156,13 @@ internal sealed class TimelineFiles(
         }
     }
 
-    /// <summary>Recognizes ENOSPC, EDQUOT and their S3 equivalents, for which .NET has no exception types.</summary>
-    private static bool IsFull(IOException e) =>
-        FullWords.Any(words => e.Message.Contains(words, StringComparison.OrdinalIgnoreCase));
-
     private async Task MakingRoomAsync(Task write)
     {
         try
         {
             await write;
         }
-        catch (IOException e) when (IsFull(e))
+        catch (IOException e) when (e.Cause() == FailureCause.Space)
         {
             await context.Status.TryAsync(ExpiryStep, () => context.InBackgroundAsync(MakeRoom), default);
             throw;
@@ -269,7 +262,7 @@ internal sealed class TimelineFiles(
                     ("full-copies", string.Join(',', copies.Select(Path.GetFileName))),
                     ("change-files", group.Length - copies.Length),
                 ]);
-            Array.ForEach(group, Store.Delete);
+            Array.ForEach(group, DeleteExpired);
         }
 
         HashSet<string> deleted = [.. files];
@@ -280,8 +273,7 @@ internal sealed class TimelineFiles(
             IEnumerable<string> needless = isGone && listed.Period is { } period ? [.. listed.Lineages, period.Name]
                 : listed.Lineages.Where(name => isGone || (listed.Id == timeline && name != _storedLineage));
             needless = isGone ? needless.Concat(listed.Notes) : needless;
-            Array.ForEach([.. needless.Select(listed.Id.PathOf)], Store.Delete);
-            if (isGone)
+            if (needless.Select(listed.Id.PathOf).All(context.TryDelete) && isGone)
             {
                 Store.DeleteIfEmpty(listed.Id.Folder);
             }
@@ -290,6 +282,19 @@ internal sealed class TimelineFiles(
         bool HasEnded(TimelineId id) => id.ClusterId == timeline.ClusterId && id != timeline
             && (changes.Now.UtcTicks - id.Began.UtcTicks - lineage.Of(id).Offset > context.Schedule.Keep.Ticks
                 || (id.MemberId != 0 && id.MemberId == timeline.MemberId));
+    }
+
+    private void DeleteExpired(string name)
+    {
+        try
+        {
+            Store.Delete(name);
+        }
+        catch (IOException e) when (e.Cause() != FailureCause.Credentials)
+        {
+            e.Because(FailureCause.Deletion);
+            throw;
+        }
     }
 
     private bool IsReadable(string name, PacedTransfer? transfer, CancellationToken cancellation)
@@ -304,8 +309,11 @@ internal sealed class TimelineFiles(
 
             return true;
         }
-        catch (IOException e) when (BackupArchive.IsLost(e))
+        catch (IOException e) when (name.StartsWith(timeline.Folder, StringComparison.Ordinal)
+            ? BackupArchive.IsLost(e) && e.Cause() != FailureCause.Archived
+            : BackupArchive.IsUnusable(e))
         {
+            // Only certain damage counts against a file of this timeline, because that is deleted.
             return false;
         }
     }

@@ -1,5 +1,6 @@
 using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
+using Netcd.Backup.Stores;
 using Netcd.Protocol.Mvcc;
 using Netcd.Telemetry.Logging;
 
@@ -13,7 +14,7 @@ namespace Netcd.Backup.Recording;
 internal sealed record TimelineStart(TimelineId Id, ChangeBuffer Changes, Lineage Lineage)
 {
     /// <summary>Follows the source. <paramref name="previous"/> is this recorder's last timeline, if any.</summary>
-    /// <exception cref="IOException">The store failed, or its backups were written with another key.</exception>
+    /// <exception cref="IOException">The store failed, or its backups are encrypted and there is no key.</exception>
     public static async Task<TimelineStart> BeginAsync(
         RecordingContext context, ChangeBuffer changes, TimelineStart? previous, CancellationToken stop)
     {
@@ -46,10 +47,12 @@ internal sealed record TimelineStart(TimelineId Id, ChangeBuffer Changes, Lineag
             .GroupBy(timeline => catalog.HistoryOf(timeline.Id).Generation).OrderBy(static group => group.Key)];
         IGrouping<int, TimelineExtent>? own = generations.LastOrDefault(g => !g.Any(Lacks) && g.Any(Contains))
             ?? generations.TakeLast(1).FirstOrDefault(group => !group.Any(Lacks));
-        bool hasGap = own?.MaxBy(static timeline => timeline.Revision) is { Revision: > 1 } last && !Contains(last);
+        TimelineExtent? last = own?.MaxBy(static timeline => timeline.Revision);
+        bool hasGap = last is { Revision: > 1 } && !Contains(last);
+        bool isUnread = hasGap && await LeaveEvidenceAsync(context, catalog, lineage, last!);
         string tag = TimelineId.TagOf(
             context.RandomBytes(2), own?.Key ?? generations.LastOrDefault()?.Key + 1 ?? 0,
-            own?.Max(static timeline => timeline.Id.Epoch) + (hasGap ? 1 : 0) ?? 0);
+            own?.Max(static timeline => timeline.Id.Epoch) + (hasGap && !isUnread ? 1 : 0) ?? 0);
         var id = new TimelineId((catalog.Timelines.LastOrDefault()?.Id.Number ?? 0) + 1, tag, cluster, member, began);
         lineage.Add(id, Relation.Self);
         if (hasGap || (own is null && generations.Length > 0))
@@ -69,6 +72,29 @@ internal sealed record TimelineStart(TimelineId Id, ChangeBuffer Changes, Lineag
         bool Contains(TimelineExtent other) => other.Revision > 1 && lineage.Of(other.Id).Through >= other.Revision;
         bool Lacks(TimelineExtent other) =>
             other.IsBeyond(member, changes.Start, revision) || lineage.Of(other.Id).DiffersAt > 0;
+    }
+
+    /// <summary>
+    /// A timeline that this recorder cannot read, for example after a change of the key, can still be compared by a
+    /// reader who can. That needs the source's fingerprint at its end.
+    /// </summary>
+    /// <returns>Whether the lineage now has that fingerprint.</returns>
+    private static async Task<bool> LeaveEvidenceAsync(
+        RecordingContext context, BackupCatalog catalog, Lineage lineage, TimelineExtent unproven)
+    {
+        if (!catalog.Timelines.Any(timeline => timeline.Id == unproven.Id && timeline.Lineages.Length > 0))
+        {
+            return false;
+        }
+
+        await context.InBackgroundAsync(() =>
+        {
+            if (context.Source.FingerprintAt(unproven.Revision) is { } fingerprint)
+            {
+                lineage.States[unproven.Revision] = fingerprint;
+            }
+        });
+        return lineage.States.ContainsKey(unproven.Revision);
     }
 
     /// <summary>A crash, or an outage of the store, can keep an outvoted member from marking its timeline.</summary>
@@ -96,18 +122,17 @@ internal sealed record TimelineStart(TimelineId Id, ChangeBuffer Changes, Lineag
 
     private static BackupCatalog ReadCatalog(RecordingContext context)
     {
-        // A key that was mistyped or left out would otherwise show on the day of the restore. While the members get a
-        // new key one by one, the key may fit only the newest backups of some of them.
+        // A member that has lost its key setting must not continue an encrypted backup in clear text.
         BackupArchive archive = context.Archive;
         var catalog = BackupCatalog.Read(archive.Store);
-        if (!context.HasNewKey && catalog.Chains is [.., var newest] && catalog.Chains.Reverse()
-            .Where(chain => chain.Timeline.ClusterId == newest.Timeline.ClusterId)
-            .DistinctBy(static chain => chain.Timeline.MemberId)
-            .All(chain => archive.HasOtherKey(chain.Timeline.PathOf(chain.Copy.Name))))
+        Timeline[] recorded = [.. catalog.Timelines.Where(static t => t.Copies.Length + t.Segments.Length > 0)];
+        if (archive.Key == BackupKey.None && recorded is [.., var newest] && recorded.Reverse()
+            .Where(timeline => timeline.Id.ClusterId == newest.Id.ClusterId)
+            .DistinctBy(static timeline => timeline.Id.MemberId).Any(timeline => timeline.NeedsOtherKey(archive)))
         {
             throw new IOException(
-                $"the backups in {archive.Store.Location} were written with another key setting: "
-                + "use the key file that they were written with, or a new location");
+                $"the backups in {archive.Store.Location} are encrypted, but no key file is set: "
+                + "set one, or use a new location").Because(FailureCause.Key);
         }
 
         context.ReportKeys(catalog);

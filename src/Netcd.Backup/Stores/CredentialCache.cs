@@ -44,6 +44,11 @@ internal sealed class CredentialCache(Func<AwsCredentials> fetch, TimeProvider c
                 _renewal = clock.GetUtcNow() + RetryInterval;
                 _renewal = _current.Expiration < _renewal ? _current.Expiration.Value : _renewal;
             }
+            catch (IOException e)
+            {
+                e.Because(FailureCause.Credentials);
+                throw;
+            }
 
             return _current;
         }

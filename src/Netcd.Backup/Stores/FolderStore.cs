@@ -10,6 +10,9 @@ internal sealed class FolderStore(IDisk disk, string root) : IBackupStore
     // One sync of gigabytes would hold up the member's log, if that is on the same disk.
     private const long SyncEvery = 8 << 20;
 
+    // ENOSPC, which every disk reports with this number, and the exceeded quota of Linux, macOS and Windows.
+    private static readonly int[] FullErrors = [28, 122, OperatingSystem.IsMacOS() ? 69 : unchecked((int)0x8007050F)];
+
     /// <inheritdoc/>
     public string Location => root;
 
@@ -21,17 +24,33 @@ internal sealed class FolderStore(IDisk disk, string root) : IBackupStore
     public void Write(string name, IEnumerable<ReadOnlyMemory<byte>> pieces)
     {
         string path = Path.Join(root, name);
-        disk.CreateDurableDirectory(DiskExtensions.ParentOf(path));
-        using var unfinished = UnfinishedFile.Create(disk, path);
-        WriteDurably(unfinished.File, pieces);
-        unfinished.Publish();
+        try
+        {
+            disk.CreateDurableDirectory(DiskExtensions.ParentOf(path));
+            using var unfinished = UnfinishedFile.Create(disk, path);
+            WriteDurably(unfinished.File, pieces);
+            unfinished.Publish();
+        }
+        catch (IOException e) when (FullErrors.Contains(e.HResult))
+        {
+            e.Because(FailureCause.Space);
+            throw;
+        }
     }
 
     /// <inheritdoc/>
     public int Read(string name, long offset, Span<byte> buffer)
     {
-        using IDiskFile file = disk.Open(Path.Join(root, name), OpenMode.Read);
-        return file.Read(buffer, offset);
+        try
+        {
+            using IDiskFile file = disk.Open(Path.Join(root, name), OpenMode.Read);
+            return file.Read(buffer, offset);
+        }
+        catch (IOException e)
+        {
+            e.Because(FailureCause.Unreadable);
+            throw;
+        }
     }
 
     /// <inheritdoc/>

@@ -84,14 +84,25 @@ internal sealed class S3Client
             "ExpiredToken" => "renew the credentials; those in the environment need a restart, unlike a profile",
             "AccessDenied" => "the credentials must allow listing, reading, writing and deleting"
                 + (reason is null ? "" : $" ({reason})"),
+            "InvalidObjectState" => "the file is in an archive class such as Glacier; restore it in the bucket first",
             "PermanentRedirect" or "AuthorizationHeaderMalformed" => "set AWS_REGION to the region of the bucket",
             _ => reason ?? "check AWS_ENDPOINT_URL",
         };
         string message = AwsHttp.OneLine($"{_location}: {error.ErrorCode} (HTTP {(int)error.StatusCode}): {remedy}");
         return error.ErrorCode == "NoSuchKey"
             ? new FileNotFoundException(message, error)
-            : new IOException(message, error);
+            : new IOException(message, error).Because(CauseOf(error));
     }
+
+    private static FailureCause CauseOf(AmazonS3Exception error) => (error.ErrorCode, (int)error.StatusCode) switch
+    {
+        ("InvalidObjectState", _) => FailureCause.Archived,
+        (_, 507) => FailureCause.Space,
+        ({ } code, _) when code.Contains("Quota", StringComparison.Ordinal) => FailureCause.Space,
+        ("AccessDenied", _) => FailureCause.Denied,
+        ("ExpiredToken" or "InvalidToken" or "TokenRefreshRequired", _) or (_, 401 or 403) => FailureCause.Credentials,
+        _ => FailureCause.Unknown,
+    };
 
     /// <summary>A client for one set of keys. It owns no connections, so it needs no disposal.</summary>
     private sealed class SdkClient : AmazonS3Client

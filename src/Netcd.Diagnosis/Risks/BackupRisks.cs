@@ -126,8 +126,11 @@ internal static class BackupRisks
 
     private static string RemedyFor(string? cause) => cause switch
     {
-        "key" => "The backup key is unreadable, or is not that of the location. Put the right key into the file of "
-            + "--backup-key-file, or use a new location.",
+        "key" => "The backup key is unreadable, or is not set although the location is encrypted. Check "
+            + "--backup-key-file.",
+        "archived" => "The bucket moves new files to an archive class at once. Exempt them from that lifecycle rule.",
+        "deletion" => "The location refuses to delete expired files. Allow that, or make --backup-keep as long as "
+            + "the bucket retains files.",
         "credentials" => "Its credentials have expired or are refused. Renew them, and restart the member if they are "
             + "in its environment.",
         "space" => "The location is full. Enlarge it, or shorten --backup-keep.",
@@ -143,7 +146,8 @@ internal static class BackupRisks
             yield return new(
                 Severity.Critical,
                 $"The backup of {member.Name} is failing",
-                "New writes may be missing from the backup. The member keeps retrying and logs the cause. "
+                (member.Figures.Backup.Failure == "deletion" ? "" : "New writes may be missing from the backup. ")
+                + "The member keeps retrying and logs the cause. "
                 + RemedyFor(member.Figures.Backup.Failure),
                 AdviceText.OnHostOf(member, "journalctl -u etcd -g backup"),
                 member.Member.Name);

@@ -51,7 +51,7 @@ internal static class ProofRisks
                 Severity.Warning,
                 $"The backup key of {name} has changed",
                 $"These timelines need the other key: {Amounts.List([.. earlier.Take(MaxNamedTimelines), .. rest])}. "
-                + "Keep it until they have expired. Give every member the new key, and store a copy of it elsewhere.");
+                + "Keep it until they are gone. Give every member the new key, and store a copy of it elsewhere.");
         }
 
         TimeSpan? age = sample.At - (report.LastProof ?? figures.Started);

@@ -16,9 +16,6 @@ internal sealed class BackupProofCheck(SimCluster cluster, Random random, SimMac
 {
     private const string Location = "/proof";
 
-    // A damaged header looks like that of another key.
-    private const int HeaderBytes = 72;
-
     private static readonly BackupSchedule Schedule =
         new() { Interval = TimeSpan.FromSeconds(0.2), ProofInterval = TimeSpan.FromSeconds(1) };
 
@@ -33,7 +30,7 @@ internal sealed class BackupProofCheck(SimCluster cluster, Random random, SimMac
         {
             Chain proven = Chain.AllIn(archive.Store)[^1];
             string path = $"{Location}/{proven.Timeline.PathOf(proven.Copy.Name)}";
-            disk.Corrupt(path, random.Next(HeaderBytes, disk.ReadFile(path).Length));
+            disk.Corrupt(path, random.Next(disk.ReadFile(path).Length));
             Await(
                 () => recorder.Status.Losses > 0 && Chain.AllIn(archive.Store)[^1].Timeline != proven.Timeline,
                 "does not replace a damaged full copy");
