@@ -1,3 +1,4 @@
+using Netcd.Backup.Format;
 using Netcd.Backup.Stores;
 
 namespace Netcd.Backup.Catalog;
@@ -5,7 +6,11 @@ namespace Netcd.Backup.Catalog;
 /// <summary>Everything that the file names in a location reveal, including data that cannot be restored.</summary>
 internal sealed class BackupCatalog
 {
+    // The segment with the first change after a copy may have begun in an idle time before it.
+    private static readonly TimeSpan IdleMargin = TimeSpan.FromMinutes(5);
+
     private readonly Dictionary<TimelineId, History> _histories;
+    private (BackupArchive? Archive, Comparison? Result) _comparison;
 
     private BackupCatalog(Timeline[] timelines, IEnumerable<Chain> chains, Dictionary<TimelineId, History>? histories)
     {
@@ -27,11 +32,43 @@ internal sealed class BackupCatalog
 
     /// <summary>Lists a store.</summary>
     /// <exception cref="IOException">The store failed.</exception>
-    public static BackupCatalog Read(IBackupStore store)
+    public static BackupCatalog Read(IBackupStore store) =>
+        From([.. ReadAhead.Of(store, TimelineId.AllIn(store), id => Timeline.Read(store, id))]);
+
+    /// <summary>
+    /// Lists only what was recorded since the newest full copy that is old enough, because a week of changes takes 120
+    /// requests for each member. The result may lack files that a reader needs, and knows no earlier history.
+    /// </summary>
+    /// <returns>Null if no copy is old enough.</returns>
+    /// <exception cref="IOException">The store failed.</exception>
+    public static (BackupCatalog Catalog, FullCopy Start)? ReadRecent(
+        IBackupStore store, Func<FullCopy, bool> isOldEnough)
     {
-        Timeline[] timelines = [.. TimelineId.AllIn(store).Select(id => Timeline.Read(store, id))];
-        return new(timelines, timelines.SelectMany(static timeline => timeline.Chains()), null);
+        Timeline[] all = [.. ReadAhead.Of(store, TimelineId.AllIn(store), id => Timeline.Read(store, id, "full"))];
+        if (all.SelectMany(static t => t.Copies).Where(isOldEnough).MaxBy(static copy => copy.Time) is not { } start)
+        {
+            return null;
+        }
+
+        DateTimeOffset since = start.Time - IdleMargin;
+        string first = Segment.ListingStartAt(since);
+        IEnumerable<Timeline> recent = ReadAhead.Of(store, all, timeline => Timeline.Read(store, timeline.Id, first))
+            .Where(t => t.Id == all[^1].Id || TimelineExtent.Of(t).End >= since);
+        return (From([.. recent]), start);
     }
+
+    /// <summary>Returns the catalog in which the segments that follow no full copy count as chains too.</summary>
+    public BackupCatalog WithDetached() => new(
+        Timelines, Timelines.SelectMany(static t => t.Chains().Concat(t.DetachedChains()).OrderBy(c => c.Copy.Time)),
+        _histories)
+    {
+        _comparison = _comparison,
+    };
+
+    /// <summary>Returns one comparison for all callers, so that no file is read twice for it.</summary>
+    public Comparison ComparisonIn(BackupArchive? archive) =>
+        (_comparison.Archive == archive ? _comparison.Result : null)
+        ?? (_comparison = (archive, new(this, archive))).Result;
 
     /// <summary>Returns the part of the catalog that belongs to the timeline with this name.</summary>
     public BackupCatalog Only(string timeline)
@@ -94,6 +131,9 @@ internal sealed class BackupCatalog
         Extents.LastOrDefault(e => HistoryOf(e.Id) == history && IsNewerThanChains(e)) is { } newer
             ? Describe(newer)
             : null;
+
+    private static BackupCatalog From(Timeline[] timelines) =>
+        new(timelines, timelines.SelectMany(static timeline => timeline.Chains()), null);
 
     private static string Describe(TimelineExtent extent) => extent switch
     {

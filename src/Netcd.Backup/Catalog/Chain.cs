@@ -11,6 +11,12 @@ internal sealed record Chain(TimelineId Timeline, FullCopy Copy, IReadOnlyList<S
     /// <summary>Whether it ends early because a file is missing.</summary>
     public bool LacksSegment { get; init; }
 
+    /// <summary>
+    /// Whether its segments follow no full copy of their timeline. The copy then only stands for the earliest state
+    /// with which they may begin.
+    /// </summary>
+    public bool IsDetached { get; init; }
+
     /// <summary>The last revision that it can restore; the first is that of the copy.</summary>
     public long LastRevision => Segments is [.., var last] ? Math.Max(last.Revision, Copy.Revision) : Copy.Revision;
 

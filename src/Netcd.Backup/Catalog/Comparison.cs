@@ -1,4 +1,5 @@
 using Netcd.Backup.Format;
+using Netcd.Backup.Stores;
 
 namespace Netcd.Backup.Catalog;
 
@@ -11,6 +12,10 @@ namespace Netcd.Backup.Catalog;
 internal sealed class Comparison(BackupCatalog catalog, BackupArchive? archive)
 {
     private readonly Dictionary<TimelineId, Lineage> _stored = [];
+    private readonly Dictionary<TimelineId, Lineage> _proven = [];
+
+    /// <summary>The timelines whose fingerprints were needed, but could not be read.</summary>
+    public HashSet<TimelineId> Unread { get; } = [];
 
     /// <summary>Fails if the key does not fit the newest copy, in which case every proof would seem lost.</summary>
     public void RequireKey()
@@ -24,13 +29,29 @@ internal sealed class Comparison(BackupCatalog catalog, BackupArchive? archive)
     /// <summary>Returns all that can be proven about the relations of a stored timeline.</summary>
     public Lineage Of(TimelineId id)
     {
+        if (_proven.TryGetValue(id, out Lineage? known))
+        {
+            return known;
+        }
+
         Timeline timeline = Array.Find(catalog.Timelines, listed => listed.Id == id)!;
         var lineage = new Lineage();
+        if (archive is not null)
+        {
+            Timeline[] unread = [.. catalog.Timelines.Where(listed => !_stored.ContainsKey(listed.Id))];
+            ReadAhead.Of(archive.Store, unread, listed => (listed.Id, Lineage: Lineage.Read(archive, listed))).ToList()
+                .ForEach(read => _stored[read.Id] = read.Lineage);
+        }
+
         lineage.Inherit(Stored(timeline), Relation.Self);
         lineage.Add(id, Relation.Self);
         Extend(lineage, id, TimelineExtent.Of(timeline).Revision, static _ => null);
-        return lineage;
+        return _proven[id] = lineage;
     }
+
+    /// <summary>Returns whether the files of two timelines show that they have other keys at a revision.</summary>
+    public bool Differ(Timeline one, Timeline other, long revision) =>
+        FingerprintOf(one, revision) is { } first && FingerprintOf(other, revision) is { } second && first != second;
 
     /// <summary>Compares a timeline with all others.</summary>
     /// <param name="lineage">What it has proven so far. It receives the results.</param>
@@ -56,7 +77,7 @@ internal sealed class Comparison(BackupCatalog catalog, BackupArchive? archive)
             foreach ((Timeline same, long sameEnd) in all.Where(timeline => timeline.Files != other))
             {
                 common = Math.Min(Math.Min(end, sameEnd), lineage.Of(same.Id).Through);
-                if (IsOpen(common) && Stored(same).States.Count > 0)
+                if (IsOpen(common) && same.Lineages.Length > 0)
                 {
                     Compare(lineage, same, other, common);
                 }
@@ -83,9 +104,17 @@ internal sealed class Comparison(BackupCatalog catalog, BackupArchive? archive)
         _stored.GetValueOrDefault(timeline.Id) ?? (_stored[timeline.Id] = Lineage.Read(archive, timeline));
 
     /// <summary>Returns what a timeline's last change up to a revision wrote. A lost file has no writes.</summary>
-    public RecordedState StateOf(Timeline timeline, long revision) => RecordedState.Read(
-        archive, Array.Find(timeline.Segments, s => s.Revision >= revision && s.After < s.Last) is { } segment
-            ? timeline.Id.PathOf(segment.Name) : null, revision);
+    public RecordedState StateOf(Timeline timeline, long revision)
+    {
+        Segment? segment = Array.Find(timeline.Segments, s => s.Revision >= revision && s.After < s.Last);
+        var state = RecordedState.Read(archive, segment is null ? null : timeline.Id.PathOf(segment.Name), revision);
+        if (state.IsUnread)
+        {
+            Unread.Add(timeline.Id);
+        }
+
+        return state;
+    }
 
     private static Relation Verdict(bool isSame, long revision) =>
         isSame ? Relation.Unknown with { Through = revision } : Relation.Unknown with { DiffersAt = revision };

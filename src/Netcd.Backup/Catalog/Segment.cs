@@ -12,7 +12,10 @@ internal sealed record Segment(long After, long Last, long Revision, DateTimeOff
     public string Name => $"changes-{BackupTime.ToName(From)}-{BackupTime.ToName(To)}-{After}-{Last}-{Revision}";
 
     /// <summary>A name that sorts before this segment, all later segments and all full copies.</summary>
-    internal string ListingStart => $"changes-{BackupTime.ToName(From)}";
+    internal string ListingStart => ListingStartAt(From);
+
+    /// <summary>Returns a name that sorts before the segments from a time on, and before all other files.</summary>
+    internal static string ListingStartAt(DateTimeOffset time) => $"changes-{BackupTime.ToName(time)}";
 
     /// <summary>Reads a name; null for that of another file.</summary>
     internal static Segment? Parse(string name) =>

@@ -21,12 +21,11 @@ internal sealed record Timeline(TimelineId Id, FullCopy[] Copies, Segment[] Segm
     /// <summary>The names of its <see cref="Lineage"/> files.</summary>
     public string[] Lineages { get; init; } = [];
 
-    /// <summary>Lists a folder. Segments that are older than <paramref name="from"/> may be left out.</summary>
+    /// <summary>Lists a folder. Files whose names sort before <paramref name="start"/> may be left out.</summary>
     /// <exception cref="IOException">The store failed.</exception>
-    public static Timeline Read(IBackupStore store, TimelineId id, Segment? from = null)
+    public static Timeline Read(IBackupStore store, TimelineId id, string? start = null)
     {
-        IReadOnlyList<string> names =
-            from is null ? store.List(id.Folder) : store.ListAfter(id.Folder, from.ListingStart);
+        IReadOnlyList<string> names = start is null ? store.List(id.Folder) : store.ListAfter(id.Folder, start);
         return new(
             id,
             [.. names.Select(FullCopy.Parse).OfType<FullCopy>().OrderBy(static copy => copy.Time)],
@@ -66,6 +65,32 @@ internal sealed record Timeline(TimelineId Id, FullCopy[] Copies, Segment[] Segm
 
     /// <summary>Each full copy with the segments that lead to the next one, or to the end.</summary>
     public IEnumerable<Chain> Chains() => Copies.Select((copy, i) => ChainOf(copy, Copies.ElementAtOrDefault(i + 1)));
+
+    /// <summary>Returns the unbroken series of the segments that belong to no chain.</summary>
+    public IEnumerable<Chain> DetachedChains()
+    {
+        HashSet<Segment> attached = [.. Chains().SelectMany(static chain => chain.Segments)];
+        for (int first = 0, end = 1; first < Segments.Length; first = end++)
+        {
+            if (attached.Contains(Segments[first]))
+            {
+                continue;
+            }
+
+            while (end < Segments.Length && !attached.Contains(Segments[end])
+                && Segments[end].After <= Segments[end - 1].Last)
+            {
+                end++;
+            }
+
+            var start = new FullCopy(Segments[first].After, RevisionBefore(first), Segments[first].From, 0);
+            yield return new Chain(Id, start, Segments[first..end]) { IsDetached = true };
+        }
+    }
+
+    /// <summary>Returns a revision that the names show to have been reached before a segment began.</summary>
+    public long RevisionBefore(int segment) => Copies.Where(copy => copy.Position <= Segments[segment].After)
+        .Select(static copy => copy.Revision).Append(segment > 0 ? Segments[segment - 1].Revision : 1).Max();
 
     private Chain ChainOf(FullCopy copy, FullCopy? next)
     {

@@ -27,7 +27,7 @@ internal sealed class BackupArchive(IBackupStore store, BackupKey key)
 
     private static ReadOnlySpan<byte> Magic => "netcdbk1"u8;
 
-    /// <summary>Returns whether a read failed because the file is missing, damaged, archived or of another key.</summary>
+    /// <summary>Returns whether a file is missing, damaged, archived or of another key.</summary>
     internal static bool IsLost(Exception failure) =>
         failure is FileNotFoundException or IOException { InnerException: InvalidDataException }
         || failure.Cause() == FailureCause.Archived;
@@ -63,7 +63,11 @@ internal sealed class BackupArchive(IBackupStore store, BackupKey key)
     /// <summary>Returns the changes in several segments in order, and fetches ahead if the store is remote.</summary>
     /// <exception cref="IOException">The store failed, the key is wrong, or a file is damaged.</exception>
     internal IEnumerable<ChangeRecord> ReadChanges(IEnumerable<string> names) =>
-        ReadAhead.Of(store, names).SelectMany(file => ReadChanges(file.Name, file.Head));
+        ReadEach(names).SelectMany(static changes => changes);
+
+    /// <summary>Does the same, but keeps the changes of each segment apart.</summary>
+    internal IEnumerable<IEnumerable<ChangeRecord>> ReadEach(IEnumerable<string> names) =>
+        ReadAhead.Of(store, names).Select(file => ReadChanges(file.Name, file.Head));
 
     // A block can be authentic and still malformed, because anyone can write a backup that has no key.
     private IEnumerable<ChangeRecord> ReadChanges(string name, byte[] head) => Read(name, head).SelectMany(block =>

@@ -21,6 +21,22 @@ internal readonly record struct ChangeRecord(long Position, long Revision, DateT
     /// <summary>Bytes of its encoded form.</summary>
     public int Size => HeadBytes + Writes.Length;
 
+    /// <summary>Whether it changes keys, so that its revision is new.</summary>
+    public bool HasKeys
+    {
+        get
+        {
+            ReadOnlySpan<byte> rest = Writes.Span;
+            while (!rest.IsEmpty && rest[0] != (byte)BucketId.Key)
+            {
+                int valueLength = Math.Max(0, ReadInt32LittleEndian(rest[5..]));
+                rest = rest[(WriteHeadBytes + ReadInt32LittleEndian(rest[1..]) + valueLength)..];
+            }
+
+            return !rest.IsEmpty;
+        }
+    }
+
     /// <summary>Encodes a put or a deletion.</summary>
     public static void AppendWrite(ArrayBufferWriter<byte> writes, BucketId bucket, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool isDelete)
     {

@@ -46,10 +46,8 @@ internal sealed class StoreReader(IBackupStore store, string name, byte[] head) 
     public IOException Damaged(string how) => Damaged(store, name, how);
 
     /// <summary>Returns the error for a damaged file of any store.</summary>
-    public static IOException Damaged(IBackupStore store, string name, string how) => new(
-        $"{name} in {store.Location} is damaged: {how}; "
-        + "use another --timeline, or a moment that does not need this file",
-        new InvalidDataException(how));
+    public static IOException Damaged(IBackupStore store, string name, string how) =>
+        new($"{name} in {store.Location} is damaged: {how}", new InvalidDataException(how));
 
     /// <inheritdoc/>
     public void Dispose() => ArrayPool<byte>.Shared.Return(_buffer);

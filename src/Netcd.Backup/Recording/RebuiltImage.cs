@@ -136,6 +136,5 @@ internal sealed class RebuiltImage(RecordingContext context, TimelineId timeline
     {
         database?.Dispose();
         Disk.TryDelete(path);
-        Disk.TryDelete(ChainReplay.WorkingPath(path));
     }
 }

@@ -113,7 +113,7 @@ internal sealed class TimelineFiles(
     {
         long stored = _lastSegment?.Last ?? 0;
         Timeline? listed = null;
-        await context.InBackgroundAsync(() => listed = Timeline.Read(Store, timeline, before));
+        await context.InBackgroundAsync(() => listed = Timeline.Read(Store, timeline, before?.ListingStart));
         return listed!.Copies.Contains(copy)
             && (listed with { Copies = [copy] }).Chains().Single().LastPosition >= stored;
     }

@@ -10,7 +10,7 @@ namespace Netcd.Backup.Restoring;
 /// <param name="commandFor">Returns the command that restores a chain, for a refusal. It may be null.</param>
 internal sealed class ChainChoice(BackupCatalog catalog, BackupArchive? archive, Func<Chain, string>? commandFor)
 {
-    private readonly Comparison _comparison = new(catalog, archive);
+    private readonly Comparison _comparison = catalog.ComparisonIn(archive);
 
     /// <summary>Picks the newest state of the history that was recorded last.</summary>
     /// <param name="acceptLoss">Receives the evidence of newer changes that are lost. If null, that fails.</param>
@@ -82,8 +82,11 @@ internal sealed class ChainChoice(BackupCatalog catalog, BackupArchive? archive,
         }
 
         Candidate[] ranked =
-            [.. candidates.Select(chain => StateAt(chain, time)).OrderBy(static c => (c.Revision, c.Position))];
-        foreach (Candidate behind in ranked.Where(candidate => covering.Contains(candidate.Chain)))
+        [
+            .. candidates.Select(chain => StateAt(chain, time))
+                .OrderBy(static c => (c.Revision, c.Position, c.Lack is null)),
+        ];
+        foreach (Candidate behind in ranked.Where(it => it.Lack is null && covering.Contains(it.Chain)))
         {
             if (ranked.FirstOrDefault(ahead => HasClockGoneBack(behind, ahead, time)) is { } rival)
             {
@@ -93,9 +96,6 @@ internal sealed class ChainChoice(BackupCatalog catalog, BackupArchive? archive,
 
         return ranked[^1].Chain;
     }
-
-    /// <summary>Returns the revision that a chain had reached at a time.</summary>
-    public long RevisionAt(Chain chain, DateTimeOffset time) => StateAt(chain, time).Revision;
 
     private static bool IsSameMember(Chain a, Chain b) =>
         a.Timeline.MemberId != 0 && a.Timeline.MemberId == b.Timeline.MemberId;
@@ -148,17 +148,29 @@ internal sealed class ChainChoice(BackupCatalog catalog, BackupArchive? archive,
     }
 
     /// <summary>Finds the last change up to a time. The position is 0 for a client, which has no log index.</summary>
-    private Candidate StateAt(Chain chain, DateTimeOffset time)
+    public Candidate StateAt(Chain chain, DateTimeOffset time)
     {
         (long Revision, long Position) state = (chain.Copy.Revision, chain.Copy.Position);
-        int needed = chain.Segments.TakeWhile(segment => segment.To < time).Count() + 1;
-        foreach (Segment segment in chain.Segments.Take(needed).Where(static s => s.After < s.Last).Reverse())
+        string? lack = null;
+        int reached = chain.Segments.TakeWhile(segment => segment.To < time).Count();
+        foreach ((int index, Segment segment) in
+            chain.Segments.Take(reached + 1).Index().Where(static it => it.Item.After < it.Item.Last).Reverse())
         {
-            (long Revision, long Position) last = archive is null
-                ? (segment.To <= time ? (segment.Revision, segment.Last) : default)
-                : archive.ReadChanges(chain.Timeline.PathOf(segment.Name))
-                    .TakeWhile(record => record.Time <= time)
-                    .Select(static r => (r.Revision, r.Position)).LastOrDefault();
+            // A segment is cut shortly after the end of its period, so only the last two can have later changes.
+            (long Revision, long Position) last = default;
+            try
+            {
+                last = archive is null
+                    ? (segment.To <= time ? (segment.Revision, segment.Last) : default)
+                    : archive.ReadChanges(chain.Timeline.PathOf(segment.Name))
+                        .TakeWhile(record => record.Time <= time)
+                        .Select(static r => (r.Revision, r.Position)).LastOrDefault();
+            }
+            catch (IOException e) when (BackupArchive.IsUnusable(e))
+            {
+                (last, lack) = index < reached - 1 ? ((segment.Revision, segment.Last), lack) : (default, e.Message);
+            }
+
             if (last != default)
             {
                 state = last.Position > state.Position ? last : state;
@@ -166,8 +178,12 @@ internal sealed class ChainChoice(BackupCatalog catalog, BackupArchive? archive,
             }
         }
 
-        return new(chain, state.Revision, chain.Timeline.MemberId == 0 ? 0 : state.Position);
+        lack ??= chain.IsDetached && state.Position == chain.Copy.Position
+            ? $"{chain.Timeline.Folder} lacks the file before {chain.Segments[0].Name}"
+            : null;
+        return new(chain, state.Revision, chain.Timeline.MemberId == 0 || lack is not null ? 0 : state.Position, lack);
     }
 
-    private sealed record Candidate(Chain Chain, long Revision, long Position);
+    /// <summary>The state of a chain at a time. With a lack, which names a file, it may have been further.</summary>
+    internal sealed record Candidate(Chain Chain, long Revision, long Position, string? Lack);
 }

@@ -39,25 +39,42 @@ internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long
     public (long Revision, DateTimeOffset Time) WriteTo(string path, Chain chain, RestoreTarget target) =>
         WriteTo(path, chain with { Segments = [.. target.SegmentsOf(chain)] }, target.IsBefore);
 
-    /// <summary>Returns the temporary file that a failure leaves behind.</summary>
-    internal static string WorkingPath(string path) => path + ".replay";
-
     /// <summary>The same up to the first change that is too late.</summary>
-    internal (long Revision, DateTimeOffset Time) WriteTo(string path, Chain chain, Func<ChangeRecord, bool> isTooLate)
-    {
-        string working = WorkingPath(path);
+    internal (long Revision, DateTimeOffset Time) WriteTo(
+        string path, Chain chain, Func<ChangeRecord, bool> isTooLate) =>
+        WriteTo(path, chain, ChangesOf(chain, isTooLate));
 
-        // Free pages count against the quota of the member that starts on the file.
-        (long revision, DateTimeOffset time, V2Store v2) = Replay(
-            working, chain, isTooLate, result => BoltCompactor.Copy(result, disk, path, Unsynced, NullLog.Instance));
-        disk.Delete(working);
-        V2Appendix.AddTo(disk, path, v2.View);
-        return (revision, time);
+    /// <summary>Applies changes from any source to the full copy of a chain.</summary>
+    internal (long Revision, DateTimeOffset Time) WriteTo(string path, Chain chain, IEnumerable<ChangeRecord> changes)
+    {
+        string working = path + ".replay";
+        (long Revision, DateTimeOffset Time, V2Store V2) result;
+        try
+        {
+            // Free pages count against the quota of the member that starts on the file.
+            result = Replay(
+                working, chain, changes, read => BoltCompactor.Copy(read, disk, path, Unsynced, NullLog.Instance));
+        }
+        finally
+        {
+            disk.TryDelete(working);
+        }
+
+        V2Appendix.AddTo(disk, path, result.V2.View);
+        return (result.Revision, result.Time);
     }
 
     /// <summary>Restores into a file that the caller must delete, and passes the result on while it is open.</summary>
     internal (long Revision, DateTimeOffset Time, V2Store V2) Replay(
-        string path, Chain chain, Func<ChangeRecord, bool> isTooLate, Action<ReadTransaction> use)
+        string path, Chain chain, Func<ChangeRecord, bool> isTooLate, Action<ReadTransaction> use) =>
+        Replay(path, chain, ChangesOf(chain, isTooLate), use);
+
+    private IEnumerable<ChangeRecord> ChangesOf(Chain chain, Func<ChangeRecord, bool> isTooLate) => archive
+        .ReadChanges(chain.Segments.Select(segment => chain.Timeline.PathOf(segment.Name)))
+        .Where(record => record.Position > chain.Copy.Position).TakeWhile(record => !isTooLate(record));
+
+    private (long Revision, DateTimeOffset Time, V2Store V2) Replay(
+        string path, Chain chain, IEnumerable<ChangeRecord> changes, Action<ReadTransaction> use)
     {
         Download(chain, path);
         V2Store v2 = ReadV2Keys(chain, path);
@@ -69,9 +86,6 @@ internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long
                 $"the database in {chain.Timeline.PathOf(chain.Copy.Name)} is damaged: {problem}");
         }
 
-        IEnumerable<ChangeRecord> changes = archive
-            .ReadChanges(chain.Segments.Select(segment => chain.Timeline.PathOf(segment.Name)))
-            .Where(record => record.Position > chain.Copy.Position).TakeWhile(record => !isTooLate(record));
         (long revision, DateTimeOffset time) = Apply(database, v2, chain.Copy, changes);
         using ReadTransaction result = database.BeginRead();
         use(result);

@@ -28,42 +28,57 @@ internal sealed class ChangeReader(
     // The pages of a mapped file count as memory of the process until the file is closed.
     private const long BytesPerMapping = 8 << 20;
 
+    private ReadPlace _at = new(followsLog: false);
     private long _done;
+    private long _until;
+
+    // Once a copy has compacted the wanted revision, every later one has too.
+    private bool _isCompacted;
     private DateTimeOffset? _recorded;
 
-    /// <summary>The revision that the changes so far lead to, or 0 before the first chain.</summary>
+    /// <summary>The revision that the changes so far lead to, or 0 before the first.</summary>
     public long Revision { get; private set; }
 
-    /// <summary>The time of the last change or full copy that was read.</summary>
-    public DateTimeOffset Time { get; private set; }
+    /// <summary>Names the files or keys whose lack has cost some of the wanted changes, or is null.</summary>
+    public string? Lack { get; private set; }
 
-    /// <summary>Makes the next chain begin anew, because it does not continue the earlier ones.</summary>
-    public void Reset() => Revision = 0;
-
-    /// <summary>Continues with a chain of the same history, up to a moment.</summary>
-    /// <exception cref="IOException">The store or the disk failed, the key is wrong, or a file is damaged.</exception>
-    /// <exception cref="OfflineException">The database in the full copy is damaged.</exception>
-    public void Read(Chain chain, RestoreTarget until)
+    /// <summary>Returns the first revision from which a history was meant to have every change.</summary>
+    public static long StartOf(FileChoice files, long last)
     {
-        if (chain.Copy.Revision > Revision)
+        // The retention keeps weekly copies without their changes. The record begins after those.
+        return files.Timelines.SelectMany(static timeline => timeline.Chains().Concat(timeline.DetachedChains()))
+            .Where(chain => (chain.Segments.Count > 0 || chain.LacksSegment)
+                && chain.Copy.Revision <= files.SharedWith(chain.Timeline))
+            .Select(static chain => chain.IsDetached ? chain.Segments[0].Revision - 1 : chain.Copy.Revision)
+            .Append(last).Min();
+    }
+
+    /// <summary>Makes the next read begin anew, because it does not continue the earlier ones.</summary>
+    public void Reset() => (Revision, _at) = (0, new(followsLog: false));
+
+    /// <summary>
+    /// Leads the sink from the nearest full copy to the state at one revision, and passes on the changes up to another.
+    /// It bridges lost changes with the history in a later copy. <see cref="Revision"/> shows how far it came.
+    /// </summary>
+    /// <exception cref="IOException">The store or the disk failed.</exception>
+    /// <exception cref="OfflineException">The database in a full copy is damaged.</exception>
+    public void Read(FileChoice files, long from, long until)
+    {
+        (_until, _isCompacted) = (until, false);
+        files.ClearLack();
+        Chain[] copies = [.. files.Copies.OrderBy(static chain => (chain.Copy.Revision, chain.Copy.Position))];
+        _ = Enumerable.Reverse(copies).Where(it => Revision < it.Copy.Revision && it.Copy.Revision <= from)
+            .Any(copy => TryReadCopy(files, copy, from));
+        do
         {
-            ReadCopy(chain);
+            ReadChanges(files);
         }
+        while (Revision < until && copies.Where(it => it.Copy.Revision > _at.Revision).TakeWhile(_ => !_isCompacted)
+                .Any(copy => TryReadCopy(files, copy, from)));
 
-        long known = Revision;
-        IEnumerable<string> files = until.SegmentsOf(chain)
-            .Where(segment => segment.After < segment.Last && segment.Revision > known)
-            .Select(segment => chain.Timeline.PathOf(segment.Name));
-        foreach (ChangeRecord record in archive.ReadChanges(files).TakeWhile(record => !until.IsBefore(record)))
+        if (Revision < until)
         {
-            if (record.Revision > Revision)
-            {
-                _recorded = record.Time;
-                record.ApplyTo(this);
-                (Revision, Time) = (record.Revision, record.Time);
-            }
-
-            progress(_done += record.Size);
+            AddLack(files.Lack ?? $"no file has the changes after revision {_at.Revision}");
         }
     }
 
@@ -81,7 +96,7 @@ internal sealed class ChangeReader(
         }
 
         // The record that --bump-revision adds has no key.
-        if (revision.Main > Revision && !view.Key.IsEmpty && sink.Wants(view.Key))
+        if (revision.Main > Revision && revision.Main <= _until && !view.Key.IsEmpty && sink.Wants(view.Key))
         {
             KeyValue pair = isTombstone
                 ? new() { Key = ByteString.CopyFrom(view.Key), ModRevision = revision.Main }
@@ -95,11 +110,51 @@ internal sealed class ChangeReader(
         // A deleted key is written as a tombstone, so this is never the change of a key.
     }
 
+    private void AddLack(string? lack) => Lack = Lack is null || lack is null ? Lack ?? lack : $"{Lack}; {lack}";
+
+    private void ReadChanges(FileChoice files)
+    {
+        foreach (ChangeRecord record in
+            files.ChangesAfter(_at, () => _at.Revision >= _until, segment => segment.Revision >= _until))
+        {
+            BeginEmpty();
+            _recorded = record.Time;
+            record.ApplyTo(this);
+            Revision = record.Revision;
+            progress(_done += record.Size);
+            if (Revision >= _until)
+            {
+                break;
+            }
+        }
+
+        if (_until <= 1)
+        {
+            BeginEmpty();
+        }
+    }
+
+    /// <summary>The changes from revision 2 on need no full copy.</summary>
+    private void BeginEmpty()
+    {
+        if (Revision == 0)
+        {
+            sink.Begin(0, 0);
+            Revision = 1;
+        }
+    }
+
     /// <summary>The history in a copy bridges the revisions that no segment has, unless they were compacted.</summary>
-    private void ReadCopy(Chain chain)
+    private bool TryReadCopy(FileChoice files, Chain chain, long from)
     {
         long before = _done;
-        new ChainReplay(archive, disk, (done, _) => progress(_done = before + done)).Download(chain, scratch);
+        disk.Delete(scratch);
+        var replay = new ChainReplay(archive, disk, (done, _) => progress(_done = before + done));
+        if (!files.TryRead(() => replay.Download(chain, scratch)))
+        {
+            return false;
+        }
+
         _recorded = null;
         try
         {
@@ -107,7 +162,8 @@ internal sealed class ChangeReader(
             {
                 using BoltDatabase database = OfflineDatabase.Open(disk, scratch, NullLog.Instance);
                 using ReadTransaction read = database.BeginRead();
-                next = ReadPart(read, next.Length == 0 ? FirstKey(read) : next);
+                next = next.Length == 0 ? FirstKey(read, files, from) : next;
+                next = next is null ? null : ReadPart(read, next);
             }
         }
         catch (InvalidDatabaseException e)
@@ -116,16 +172,31 @@ internal sealed class ChangeReader(
         }
 
         disk.Delete(scratch);
-        (Revision, Time) = (chain.Copy.Revision, chain.Copy.Time);
+        if (!_isCompacted)
+        {
+            Revision = Math.Min(chain.Copy.Revision, _until);
+            _at.MoveTo(chain.Timeline, chain.Copy.Position, Revision);
+            files.ClearLack();
+        }
+
+        return !_isCompacted;
     }
 
-    private byte[] FirstKey(ReadTransaction read)
+    /// <summary>Returns the key of the first record that is needed, or null if the copy is of no use.</summary>
+    private byte[]? FirstKey(ReadTransaction read, FileChoice files, long from)
     {
         long compactedAt = Math.Max(0, CompactionMeta.Read(new BoltReader(read), CompactionMeta.Scheduled));
+        if (compactedAt > _until)
+        {
+            _isCompacted = true;
+            return null;
+        }
+
         if (Revision == 0 || compactedAt > Revision)
         {
+            AddLack(compactedAt > from ? files.Lack : null);
             sink.Begin(Revision, compactedAt);
-            Reset();
+            Revision = 0;
         }
 
         byte[] key = new byte[RevisionKey.Length];

@@ -1,52 +1,63 @@
+using System.Buffers;
 using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
 
 namespace Netcd.Backup.Stores;
 
-/// <summary>Fetches the start of the next files while the current one is used, because most files are tiny.</summary>
+/// <summary>Makes the next requests while the result of the current one is used, because most files are tiny.</summary>
 internal static class ReadAhead
 {
     // A day has 17,280 files of changes. At 30 ms for a request, this many at a time fetch them in about 16 seconds.
-    private const int Files = 32;
+    private const int Requests = 32;
     private const int HeadBytes = 256 << 10;
 
-    /// <summary>
-    /// Returns each file's name and first bytes, in order. A failure is thrown only when its file is reached, so files
-    /// after the restored moment do not matter.
-    /// </summary>
+    /// <summary>Returns each file's name and first bytes, in order.</summary>
     /// <exception cref="IOException">The store failed.</exception>
-    public static IEnumerable<(string Name, byte[] Head)> Of(IBackupStore store, IEnumerable<string> names)
+    public static IEnumerable<(string Name, byte[] Head)> Of(IBackupStore store, IEnumerable<string> names) =>
+        Of(store, names, name => (name, store is S3Store ? HeadOf(store, name) : []));
+
+    /// <summary>
+    /// Returns the results of a thread-safe function, in order. A failure is thrown only when its item is reached, so
+    /// files after the restored moment do not matter.
+    /// </summary>
+    public static IEnumerable<TResult> Of<T, TResult>(IBackupStore store, IEnumerable<T> items, Func<T, TResult> read)
     {
         // A directory gains nothing from threads, and the simulator, which uses one, must not start any.
-        return store is S3Store
-            ? Concurrently(store, names)
-            : names.Select(static name => (name, Array.Empty<byte>()));
+        return store is S3Store ? Concurrently(items, read) : items.Select(read);
     }
 
-    private static IEnumerable<(string, byte[])> Concurrently(IBackupStore store, IEnumerable<string> names)
+    private static byte[] HeadOf(IBackupStore store, string name)
     {
-        var pending = new Queue<Fetch>();
-        var work = new BlockingCollection<Fetch>();
+        byte[] buffer = ArrayPool<byte>.Shared.Rent(HeadBytes);
+        byte[] head = buffer[..store.Read(name, 0, buffer)];
+        ArrayPool<byte>.Shared.Return(buffer);
+        return head;
+    }
+
+    private static IEnumerable<TResult> Concurrently<T, TResult>(IEnumerable<T> items, Func<T, TResult> read)
+    {
+        var pending = new Queue<Fetch<TResult>>();
+        var work = new BlockingCollection<Fetch<TResult>>();
         try
         {
-            foreach (string name in names)
+            foreach (T item in items)
             {
-                if (pending.Count == Files)
+                if (pending.Count == Requests)
                 {
                     yield return pending.Dequeue().Wait();
                 }
                 else
                 {
                     // The store blocks, and the thread pool would take seconds to grow to this many threads.
-                    new Thread(() => Work(store, work)) { IsBackground = true, Name = "read-ahead" }.Start();
+                    new Thread(() => Work(work)) { IsBackground = true, Name = "read-ahead" }.Start();
                 }
 
-                var fetch = new Fetch(name);
+                var fetch = new Fetch<TResult>(() => read(item));
                 pending.Enqueue(fetch);
                 work.Add(fetch);
             }
 
-            while (pending.TryDequeue(out Fetch? fetch))
+            while (pending.TryDequeue(out Fetch<TResult>? fetch))
             {
                 yield return fetch.Wait();
             }
@@ -57,39 +68,38 @@ internal static class ReadAhead
         }
     }
 
-    private static void Work(IBackupStore store, BlockingCollection<Fetch> work)
+    private static void Work<T>(BlockingCollection<Fetch<T>> work)
     {
-        byte[] buffer = new byte[HeadBytes];
-        foreach (Fetch fetch in work.GetConsumingEnumerable())
+        foreach (Fetch<T> fetch in work.GetConsumingEnumerable())
         {
-            fetch.Run(store, buffer);
+            fetch.Run();
         }
     }
 
-    /// <summary>The request for one file. Its failure is dropped if the reader never gets that far.</summary>
-    private sealed class Fetch(string name)
+    /// <summary>One request. Its failure is dropped if the reader never gets that far.</summary>
+    private sealed class Fetch<T>(Func<T> read)
     {
-        private readonly TaskCompletionSource<byte[]> _head = new();
+        private readonly TaskCompletionSource<T?> _result = new();
         private ExceptionDispatchInfo? _failure;
 
-        public void Run(IBackupStore store, byte[] buffer)
+        public void Run()
         {
             try
             {
-                _head.SetResult(buffer[..store.Read(name, 0, buffer)]);
+                _result.SetResult(read());
             }
             catch (Exception e)
             {
                 _failure = ExceptionDispatchInfo.Capture(e);
-                _head.SetResult([]);
+                _result.SetResult(default);
             }
         }
 
-        public (string, byte[]) Wait()
+        public T Wait()
         {
-            byte[] head = _head.Task.GetAwaiter().GetResult();
+            T? result = _result.Task.GetAwaiter().GetResult();
             _failure?.Throw();
-            return (name, head);
+            return result!;
         }
     }
 }

@@ -15,8 +15,9 @@ internal static class ArchiveFlags
         + "credentials as keys (AWS_ACCESS_KEY_ID), a profile, a web identity, a container endpoint or an EC2 "
         + "instance role (NETCD_S3_INSTANCE_ROLE=true).";
 
-    /// <summary>The key.</summary>
-    public static readonly Flag KeyFile = Flag.Text("key-file", "file with the key that encrypts the backup");
+    /// <summary>The keys.</summary>
+    public static readonly Flag KeyFile =
+        new("key-file", FlagKind.List, "", "file with a key of the backup; repeat the flag if the key was changed");
 
     /// <summary>The backup that is named.</summary>
     /// <exception cref="CommandException">Location or key cannot be used.</exception>
@@ -30,8 +31,14 @@ internal static class ArchiveFlags
         try
         {
             var disk = new LocalDisk();
-            string keyFile = invocation.Flags.IsSet(KeyFile.Name) ? invocation.Flags.Text(KeyFile.Name) : "";
-            return new BackupArchive(BackupLocation.Open(location, context.Environment.GetValueOrDefault, disk, context.Clock), BackupKey.Read(disk, keyFile));
+            string text = invocation.Flags.Text(KeyFile.Name);
+
+            // The name of a single file may contain a comma.
+            string[] files = File.Exists(text) ? [text] : text.Split(',');
+            BackupKey[] keys = Array.ConvertAll(files, file => BackupKey.Read(disk, file));
+            IBackupStore store =
+                BackupLocation.Open(location, context.Environment.GetValueOrDefault, disk, context.Clock);
+            return new BackupArchive(store, keys[0]) { OtherKeys = keys[1..] };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -12,7 +12,7 @@ namespace Netcd.CommandLine.Offline;
 internal static class BackupSelection
 {
     public static readonly Flag Timeline = Flag.Text("timeline",
-        "use only this timeline, which is one uninterrupted recording shown by backup list");
+        "if the location has several histories, use the one of this timeline, as backup list names it");
     public static readonly Flag At = Flag.Text("at",
         "time to restore to, such as \"10 minutes ago\", \"2026-03-01 14:30\" (local time) or 2026-03-01T14:30:00Z");
 
@@ -26,13 +26,47 @@ internal static class BackupSelection
         : new(Time: MomentText.Parse(
             flags.Text(At.Name), context.Clock.GetUtcNow(), context.Environment.GetValueOrDefault("TZ")));
 
-    /// <summary>Picks the chain for a moment.</summary>
+    /// <summary>Finds the moment that a command restores, and warns of other data.</summary>
     /// <exception cref="OfflineException">The backup does not have the moment.</exception>
-    public static Chain Choose(
-        BackupCatalog all, BackupArchive archive, RestoreTarget target, string command, Invocation invocation)
+    public static BackupMoment Find(
+        BackupCatalog all, BackupArchive archive, RestoreTarget target, string command, ToolContext context,
+        Invocation invocation)
     {
         FlagValues flags = invocation.Flags;
-        BackupCatalog catalog = Selected(all, archive, flags);
+        Action<string> warn = WarningsOf(context);
+        BackupMoment moment =
+            Find(all, archive, target, flags, warn, catalog => Choose(catalog, archive, target, command, invocation));
+        WarnOfOtherHistories(all, archive, moment.Chain, warn, flags);
+        return moment;
+    }
+
+    /// <summary>Finds a moment in the timelines that --timeline allows.</summary>
+    /// <exception cref="OfflineException">The backup does not have the moment.</exception>
+    public static BackupMoment Find(
+        BackupCatalog all, BackupArchive archive, RestoreTarget target, FlagValues flags, Action<string> warn,
+        Func<BackupCatalog, Chain> choose)
+    {
+        BackupCatalog selected = flags.Text(Timeline.Name) is [_, ..] name ? all.Only(name) : all;
+        selected = selected.Timelines.Any(static t => t.Segments.Length > 0) ? selected : Selected(all, archive, flags);
+        return new(all, selected, archive, target, choose, problem => warn($"Warning: {problem}."));
+    }
+
+    /// <summary>Returns a function that prints each warning once.</summary>
+    public static Action<string> WarningsOf(ToolContext context)
+    {
+        HashSet<string> printed = [];
+        return warning =>
+        {
+            if (printed.Add(warning))
+            {
+                context.Warn(warning);
+            }
+        };
+    }
+
+    private static Chain Choose(
+        BackupCatalog catalog, BackupArchive archive, RestoreTarget target, string command, Invocation invocation)
+    {
         if (target.Time is not { } time || catalog.Chains.Any(chain => chain.End >= time))
         {
             return target.Choose(catalog, archive, chain => CommandFor(chain, target, command, invocation));
@@ -49,26 +83,33 @@ internal static class BackupSelection
 
     /// <summary>Names the data that a chain is not proven to contain, unless the user has chosen a timeline.</summary>
     public static void WarnOfOtherHistories(
-        BackupCatalog all, BackupArchive archive, Chain chosen, ToolContext context, FlagValues flags)
+        BackupCatalog all, BackupArchive archive, Chain chosen, Action<string> warn, FlagValues flags)
     {
         if (all.IsOutvoted(chosen.Timeline))
         {
-            context.Warn(
+            warn(
                 $"Warning: a majority has contradicted the member that recorded timeline {chosen.Timeline.Name}, so "
                 + "its last changes are not those of the cluster.");
         }
 
-        var comparison = new Comparison(all, archive);
+        Comparison comparison = all.ComparisonIn(archive);
         IEnumerable<TimelineExtent> rivals = flags.IsSet(Timeline.Name) ? []
             : comparison.RivalsOf(chosen.Timeline, comparison.Of(chosen.Timeline), chosen.LastRevision);
-        foreach (TimelineExtent other in rivals.DistinctBy(rival => (all.HistoryOf(rival.Id), rival.Id.Epoch)))
+        foreach (TimelineExtent other in rivals.Where(rival => !IsOnlyUnread(rival)).DistinctBy(it => GroupOf(it.Id)))
         {
-            context.Warn(
+            warn(
                 $"Warning: using timeline {chosen.Timeline.Name}. The location has other data up to revision "
                 + $"{other.Revision}, from {BackupTime.Show(other.End)}, which that timeline is not proven to contain. "
                 + (other.IsOutvoted ? "A majority has contradicted the member that recorded it. " : "")
                 + $"To use that data, add --timeline {other.Id.Name}.");
         }
+
+        (History, int) GroupOf(TimelineId id) => (all.HistoryOf(id), id.Epoch);
+
+        // A damaged file or a missing key is no sign of another history.
+        bool IsOnlyUnread(TimelineExtent other) => GroupOf(other.Id) == GroupOf(chosen.Timeline) && !other.IsOutvoted
+            && comparison.Of(chosen.Timeline).Of(other.Id).DiffersAt == 0
+            && comparison.Unread.Overlaps([other.Id, chosen.Timeline]);
     }
 
     /// <summary>Lists all timelines.</summary>

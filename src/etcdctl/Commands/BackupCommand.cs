@@ -12,6 +12,8 @@ namespace Netcd.Etcdctl.Commands;
 /// <summary>backup: a continuous backup from outside, for servers that cannot make one themselves.</summary>
 internal static class BackupCommand
 {
+    private static readonly Flag KeyFile =
+        Flag.Text(ArchiveFlags.KeyFile.Name, "file with the key that encrypts the backup");
     private static readonly Flag Interval = new("interval", FlagKind.Duration, "5s", "time between uploads of changes");
     private static readonly Flag FullInterval = new("full-interval", FlagKind.Duration, "1h0m0s", "time between full copies");
     private static readonly Flag Keep =
@@ -33,7 +35,7 @@ internal static class BackupCommand
 
             Example: etcdctl backup s3://backups/etcd --key-file backup.key
             """,
-        Flags = [ArchiveFlags.KeyFile, Interval, FullInterval, Keep, KeepWeekly],
+        Flags = [KeyFile, Interval, FullInterval, Keep, KeepWeekly],
         Run = RunAsync,
     };
 
@@ -73,7 +75,7 @@ internal static class BackupCommand
         var recorder = new BackupRecorder(
             source, archive, schedule, new ToolWorld(new LocalDisk()), new MetricRegistry(), context.Log)
         {
-            ReadKey = () => BackupKey.Read(new LocalDisk(), flags.Text(ArchiveFlags.KeyFile.Name)),
+            ReadKey = () => BackupKey.Read(new LocalDisk(), flags.Text(KeyFile.Name)),
             OpenStore = () => archive.Store,
         };
         recorder.Start();

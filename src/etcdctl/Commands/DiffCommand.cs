@@ -97,10 +97,12 @@ internal sealed class DiffCommand(CtlContext context, KeySelection selection, Ch
     {
         using var versions = new KeyVersions();
         var recorded = new RecordedVersions(selection, versions);
-        long cut = 0;
-        var read = await backup.ReadStatesAsync(from, to, recorded, () => cut = versions.End);
-        foreach ((KeyVersion? before, KeyVersion? after) in
-            versions.LastOfEachKey(version => version.Position < cut, version => version.Position >= recorded.Start))
+        (long start, long cut) = (0, 0);
+        var read =
+            await backup.ReadStatesAsync(from, to, recorded, () => (start, cut) = (recorded.Start, versions.End));
+        foreach ((KeyVersion? before, KeyVersion? after) in versions.LastOfEachKey(
+            version => version.Position >= start && version.Position < cut,
+            version => version.Position >= recorded.Start))
         {
             if (before != after)
             {

@@ -154,9 +154,8 @@ internal sealed class ExportCommand(CtlContext context, Invocation invocation, K
         await _work.RunAsync("read backup", isBytes: true, progress =>
         {
             BackupCatalog catalog = BackupSelection.CatalogOf(archive);
-            Chain chain = BackupSelection.Choose(catalog, archive, target, "etcdctl export", invocation);
-            BackupSelection.WarnOfOtherHistories(catalog, archive, chain, context, invocation.Flags);
-            return new ChainReplay(archive, scratch, progress.Invoke).WriteTo(ScratchDisk.Database, chain, target);
+            return BackupSelection.Find(catalog, archive, target, "etcdctl export", context, invocation)
+                .WriteTo(ScratchDisk.Database, new ChainReplay(archive, scratch, progress.Invoke));
         });
         return await FromDatabaseAsync(scratch, ScratchDisk.Database, 0);
     }

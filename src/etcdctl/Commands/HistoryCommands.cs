@@ -55,7 +55,7 @@ internal static class HistoryCommands
         string[] gaps =
         [
             .. changes.Gaps.Select(static gap => $"it lacks the changes from revision {gap.First} to {gap.Last}"),
-            .. backup?.Loss is { } loss ? (string[])[loss] : [],
+            .. ((string?[])[backup?.Lack, backup?.Loss]).OfType<string>().Distinct(),
         ];
         printer.End(changes.CompactedAt, isComplete: gaps.Length == 0, newest);
         context.Out.Flush();
@@ -66,7 +66,7 @@ internal static class HistoryCommands
             context.Warn(note);
         }
 
-        if (changes.CompactedAt > 0)
+        if (changes.CompactedAt > 0 && backup?.Lack is null)
         {
             context.Warn($"The changes before revision {changes.CompactedAt} " + (backup is null
                 ? $"are compacted. {BackupPast.Hint}."
@@ -107,7 +107,7 @@ internal static class HistoryCommands
     private static async Task<Chain> FromBackupAsync(BackupPast backup, KeyChanges changes, HistoryPrinter printer)
     {
         Chain newest = await backup.NewestAsync();
-        await backup.ReadAllAsync(newest, changes);
+        await backup.ReadAsync(changes);
         foreach (KeyChange change in changes.NewestFirst())
         {
             printer.Print(change.Pair, change.Time, isExact: true);

@@ -36,9 +36,10 @@ internal sealed class NamespaceUndelete(
         KeyValue? current = now.Kvs.FirstOrDefault();
         RequireSettled(current);
         using RecordedPast? recorded = backup is null ? null : new(client, backup, selection);
-        await (recorded?.ReadAsync() ?? Task.CompletedTask);
+        await (recorded?.ReadAsync(since, context.Clock.GetUtcNow(), () => HasWholeDeletion(recorded))
+            ?? Task.CompletedTask);
         long began = since is null ? await FindBeginningAsync(recorded, current)
-            : await (recorded?.RevisionAsync(since, context.Clock.GetUtcNow()) ?? since.RevisionAsync(client));
+            : recorded?.Since ?? await since.RevisionAsync(client);
         long revision = Math.Max(1, began - 1);
         if (revision < recorded?.CompactedAt || revision > recorded?.End)
         {
@@ -67,6 +68,17 @@ internal sealed class NamespaceUndelete(
     }
 
     private static CommandException Refusal(string problem) => new(ExitCode.Error, $"{problem}. Nothing was restored");
+
+    private static bool IsPartOfDeletion(KeyValue pair) =>
+        pair.Version == 0 || new KubernetesObject(pair.Value).IsTerminating;
+
+    /// <summary>Returns whether the state before the last deletion of the namespace was read.</summary>
+    private static bool HasWholeDeletion(RecordedPast recorded)
+    {
+        KeyValue[] changes = [.. recorded.NamespaceChanges.SkipWhile(static pair => pair.Version > 0)];
+        int active = Array.FindIndex(changes, static pair => !IsPartOfDeletion(pair));
+        return active > 0 && changes[active - 1].ModRevision > recorded.CompactedAt;
+    }
 
     private void RequireSettled(KeyValue? current)
     {
@@ -123,9 +135,6 @@ internal sealed class NamespaceUndelete(
                 $"the last deletion of {Namespace} is already undone. To restore the objects that are missing, add "
                 + $"--since {deletion[^1].ModRevision}")
             : deletion[^1].ModRevision;
-
-        static bool IsPartOfDeletion(KeyValue pair) =>
-            pair.Version == 0 || new KubernetesObject(pair.Value).IsTerminating;
     }
 
     private async Task WriteAsync(UndeleteWriter writer, NamespacePlan plan)

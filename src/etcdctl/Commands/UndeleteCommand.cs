@@ -170,8 +170,13 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
     /// <inheritdoc cref="CollectFromClusterAsync"/>
     private async Task<long> CollectFromBackupAsync(RecordedPast recorded, SinceArgument? since, Undeletion undeletion)
     {
-        await recorded.ReadAsync();
-        _since = since is null ? 0 : await recorded.RevisionAsync(since, context.Clock.GetUtcNow());
+        // A single key needs only its last deletion. The deletions below a prefix may be of any age.
+        await recorded.ReadAsync(
+            flags.IsSet("rev") ? new(flags.Int64("rev"), default) : since,
+            context.Clock.GetUtcNow(),
+            _isPrefix ? null : () => recorded.Deletions().Any(
+                last => last.Deletion.PrevKv is not null && last.Deletion.Kv.ModRevision > recorded.CompactedAt));
+        _since = since is null ? 0 : recorded.Since;
         long newest = 0;
         foreach ((Event deletion, KeyVersion value) in recorded.Deletions())
         {
@@ -286,6 +291,12 @@ internal sealed class UndeleteCommand(CtlContext context, FlagValues flags, stri
         bool mayMissKeys = compactedAt > 0 && first <= compactedAt;
         if (_restored > 0)
         {
+            if (_isPrefix && mayMissKeys && first > 0 && _recorded is { IsCut: true })
+            {
+                throw new CommandException(
+                    ExitCode.Error, $"{_recorded.Beginning}, so earlier deletions were not restored");
+            }
+
             if (_isPrefix && mayMissKeys)
             {
                 string reason = _recorded is null ? $". {BackupPast.Hint}" : $": {_recorded.Beginning}";

@@ -21,13 +21,21 @@ internal sealed class BackupPast(ToolContext context, FlagValues flags, BackupAr
         Flag.Text("backup", "read the continuous backup in this directory or in s3://BUCKET/PREFIX");
 
     private readonly OfflineWork _work = new(context, TimeSpan.Zero);
+    private readonly Action<string> _warn = BackupSelection.WarningsOf(context);
     private BackupCatalog _all = null!;
-    private BackupCatalog _selected = null!;
+    private BackupMoment _newest = null!;
+    private string? _newer;
 
     public static IEnumerable<Flag> Flags => [Location, ArchiveFlags.KeyFile, BackupSelection.Timeline];
 
-    /// <summary>Why there are changes after <see cref="NewestAsync"/> that cannot be read, or null.</summary>
+    /// <summary>Why the last read has ended before the newest changes that were recorded, or null.</summary>
     public string? Loss { get; private set; }
+
+    /// <summary>Names the files or keys whose lack has cost the last read some changes, or is null.</summary>
+    public string? Lack { get; private set; }
+
+    /// <summary>The full copy from which <see cref="NewestAsync"/> has listed, or null if it has listed all.</summary>
+    public FullCopy? ListedFrom { get; private set; }
 
     /// <summary>Returns the backup that the flags name, or null if they name none.</summary>
     public static BackupPast? Of(ToolContext context, Invocation invocation)
@@ -42,31 +50,36 @@ internal sealed class BackupPast(ToolContext context, FlagValues flags, BackupAr
 
         ArgumentBytes.RequireText([.. Flags.Select(flag => flags.Text(flag.Name))]);
         string location = flags.Text(Location.Name);
-        return new(context, flags, ArchiveFlags.Open(context, invocation with { Arguments = [location] }));
+        BackupArchive opened = ArchiveFlags.Open(context, invocation with { Arguments = [location] });
+        return new(context, flags, opened.WithUnencrypted());
     }
 
-    /// <summary>Lists the backup anew, and returns the chain with the newest changes that can be read.</summary>
-    public Task<Chain> NewestAsync() => _work.RunAsync(() =>
+    /// <summary>Lists the backup anew, and returns the chain with the newest changes.</summary>
+    /// <param name="isOldEnough">Selects the full copies before which nothing is needed. Null lists everything.</param>
+    public Task<Chain> NewestAsync(Func<FullCopy, bool>? isOldEnough = null) => _work.RunAsync(() =>
     {
-        List();
-        return Choose(new RestoreTarget());
+        List(isOldEnough);
+        _newest = Find(new RestoreTarget());
+        Loss = _newer;
+        return _newest.Chain;
     });
 
-    /// <summary>Passes on all changes up to the end of the chain from <see cref="NewestAsync"/>.</summary>
-    public Task ReadAllAsync(Chain newest, IChangeSink sink) => ReadAsync(sink, reader =>
+    /// <summary>Passes on a state and all later changes. Call <see cref="NewestAsync"/> first.</summary>
+    /// <param name="sink">Receives the changes.</param>
+    /// <param name="from">The revision, or null for the first that the backup has.</param>
+    /// <returns>The last revision that could be read.</returns>
+    public Task<long> ReadAsync(IChangeSink sink, long? from = null) => ReadAsync(sink, reader =>
     {
-        BackupSelection.WarnOfOtherHistories(_all, archive, newest, context, flags);
-        foreach ((Chain chain, long until) in new ChainRoute(_selected, archive, newest).Steps())
-        {
-            reader.Read(chain, new RestoreTarget(Revision: until));
-        }
-
-        return reader.Revision;
+        BackupSelection.WarnOfOtherHistories(_all, archive, _newest.Chain, _warn, flags);
+        long last = _newest.Chain.LastRevision;
+        reader.Read(_newest.Files, Math.Min(last, from ?? ChangeReader.StartOf(_newest.Files, last)), last);
+        Lack = reader.Lack;
+        Loss = reader.Revision < last ? Lack : _newer;
+        return reader.Revision > 0 ? reader.Revision : throw new OfflineException(Lack!);
     });
 
     /// <summary>Returns the revision at a time. Call <see cref="NewestAsync"/> first.</summary>
-    public Task<long> RevisionAtAsync(DateTimeOffset time) =>
-        _work.RunAsync(() => new ChainChoice(_selected, archive, null).RevisionAt(Choose(new(time)), time));
+    public Task<long> RevisionAtAsync(DateTimeOffset time) => _work.RunAsync(() => Find(new(time)).Revision());
 
     /// <summary>Passes on the changes up to one moment, and then those that lead to the state at another.</summary>
     /// <param name="from">The first moment.</param>
@@ -77,38 +90,65 @@ internal sealed class BackupPast(ToolContext context, FlagValues flags, BackupAr
     public Task<(long From, long To, DateTimeOffset End)> ReadStatesAsync(
         RestoreTarget from, RestoreTarget to, IChangeSink sink, Action between) => ReadAsync(sink, reader =>
     {
-        List();
-        (Chain first, Chain second) = (Choose(from), Choose(to));
-        if (Loss is not null || first.Timeline.ClusterId != second.Timeline.ClusterId)
+        List(null);
+        (BackupMoment first, BackupMoment second) = (Find(from), Find(to));
+        if (_newer is not null || first.Chain.Timeline.ClusterId != second.Chain.Timeline.ClusterId)
         {
-            throw new OfflineException(Loss is not null
-                ? $"the backup has a gap, because {Loss}. To compare up to the gap, add --to {second.LastRevision}"
-                : "the two moments were recorded from different clusters: choose one with --timeline");
+            throw _newer is not null
+                ? Gap(_newer, second.Chain.LastRevision)
+                : new("the two moments were recorded from different clusters: choose one with --timeline");
         }
 
-        BackupSelection.WarnOfOtherHistories(_all, archive, second, context, flags);
-        reader.Read(first, from);
+        BackupSelection.WarnOfOtherHistories(_all, archive, second.Chain, _warn, flags);
+        (long older, long newer) = (first.Revision(), second.Revision());
+        ReadState(first, older);
         between();
-        long older = reader.Revision;
-        if (to.Time < reader.Time || (to.Revision ?? second.LastRevision) < older
-            || new ChainRoute(_selected, archive, second).SharedWith(first) < older)
+        if (newer < older || second.Files.SharedWith(first.Chain.Timeline) < older)
         {
             reader.Reset();
         }
 
-        reader.Read(second, to);
-        return (older, reader.Revision, second.End);
+        ReadState(second, newer);
+        return (older, newer, second.Chain.End);
+
+        void ReadState(BackupMoment moment, long revision)
+        {
+            reader.Read(moment.Files, revision, revision);
+            if (reader.Revision < revision)
+            {
+                throw Gap(reader.Lack!, reader.Revision);
+            }
+        }
     });
 
-    private void List()
+    private static OfflineException Gap(string reason, long reached) => reached == 0
+        ? new(reason)
+        : new($"the backup has a gap, because {reason}. It can compare the revisions up to {reached}");
+
+    private void List(Func<FullCopy, bool>? isOldEnough)
     {
-        _all = BackupSelection.CatalogOf(archive);
-        _selected = BackupSelection.Selected(_all, archive, flags);
-        Loss = null;
+        var recent = isOldEnough is null || flags.IsSet(BackupSelection.Timeline.Name)
+            ? null
+            : BackupCatalog.ReadRecent(archive.Store, isOldEnough);
+        (_all, ListedFrom, _newer) = (recent?.Catalog ?? BackupSelection.CatalogOf(archive), recent?.Start, null);
     }
 
-    private Chain Choose(RestoreTarget target) =>
-        (target with { AcceptLoss = loss => Loss = loss }).ChooseFrom(_selected, archive);
+    private BackupMoment Find(RestoreTarget target)
+    {
+        try
+        {
+            return Find(target, catalog => target.ChooseFrom(catalog, archive));
+        }
+        catch (OfflineException) when (target.Time is null && !(target.Revision > _all.NewestRevision))
+        {
+            // The newest files may be lost. And the history in a later full copy may have a revision without a file.
+            RestoreTarget newest = new() { AcceptLoss = loss => _newer = target.Revision is null ? loss : _newer };
+            return Find(target, catalog => newest.ChooseFrom(catalog.WithDetached(), archive));
+        }
+    }
+
+    private BackupMoment Find(RestoreTarget target, Func<BackupCatalog, Chain> choose) =>
+        BackupSelection.Find(_all, archive, target, flags, _warn, choose);
 
     private Task<T> ReadAsync<T>(IChangeSink sink, Func<ChangeReader, T> read) =>
         _work.RunAsync("read backup", isBytes: true, progress =>

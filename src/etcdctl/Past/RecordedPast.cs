@@ -29,7 +29,7 @@ internal sealed class RecordedPast : IChangeSink, IDisposable
     private readonly KeyVersions _versions = new();
     private readonly RecordedVersions _recorded;
     private readonly List<KeyValue> _ofNamespace = [];
-    private readonly List<KeyValue> _witnesses = [];
+    private List<KeyValue> _witnesses = [];
     private Chain _newest = null!;
 
     public RecordedPast(EtcdClient client, BackupPast backup, KeySelection selection)
@@ -42,9 +42,15 @@ internal sealed class RecordedPast : IChangeSink, IDisposable
     public long CompactedAt => _recorded.CompactedAt;
 
     /// <summary>Says why nothing is known before <see cref="CompactedAt"/>.</summary>
-    public string Beginning => _recorded.BeforeGap > 0
+    public string Beginning => (_recorded.BeforeGap > 0
         ? $"the backup has a gap from revision {_recorded.BeforeGap + 1} to {CompactedAt}"
-        : $"the backup's changes begin at revision {CompactedAt}";
+        : $"the backup's changes begin at revision {CompactedAt}") + (IsCut ? $" ({_backup.Lack})" : "");
+
+    /// <summary>Whether changes were recorded, but their files or their key are lacking.</summary>
+    public bool IsCut => _backup.Lack is not null;
+
+    /// <summary>The first revision of the period that was asked for, or 0 if there was none.</summary>
+    public long Since { get; private set; }
 
     /// <summary>The last revision that is known.</summary>
     public long End { get; private set; }
@@ -55,56 +61,40 @@ internal sealed class RecordedPast : IChangeSink, IDisposable
     /// <summary>The changes of the selected namespace's own object, newest first.</summary>
     public IEnumerable<KeyValue> NamespaceChanges => Enumerable.Reverse(_ofNamespace);
 
+    /// <summary>Reads from the nearest full copy that answers a question, and further back if needed.</summary>
+    /// <param name="since">The period whose changes are needed, or null.</param>
+    /// <param name="now">The time.</param>
+    /// <param name="isEnough">Without a period, returns whether enough was read. Null reads everything.</param>
     /// <exception cref="CommandException">The backup cannot be read, or is not that of this cluster.</exception>
-    public async Task ReadAsync()
+    public async Task ReadAsync(SinceArgument? since, DateTimeOffset now, Func<bool>? isEnough)
     {
-        await FindNewestAsync();
-        RangeResponse now = await SampleAsync();
-        if (_newest.Timeline.ClusterId != now.Header.ClusterId)
+        Func<FullCopy, bool>? isOldEnough =
+            since is { Revision: > 0 } ? copy => copy.Revision < since.Revision
+            : since is not null ? copy => now - copy.Time >= since.Age
+            : isEnough is null ? null
+            : static _ => true;
+        for (bool isFirst = true; ; isFirst = false)
         {
-            throw Foreign($"it has the cluster ID {_newest.Timeline.ClusterId:x}, and not {now.Header.ClusterId:x}");
-        }
-
-        End = _newest.LastRevision;
-        if (End > now.Header.Revision)
-        {
-            throw Foreign($"it reaches revision {End}, but the cluster is at {now.Header.Revision}");
-        }
-
-        // The cluster's part is read first, because a compaction may take it while the backup is read.
-        var live = new KeyPast(_client);
-        using var spool = new ValueSpool();
-        List<(long Offset, int Length)> recent = [];
-        await live.ScanAsync(_selection.Range, onlyDeletions: false, from: End + 1, take: change =>
-        {
-            if (_selection.Contains(change.Kv.Key.Span))
+            try
             {
-                recent.Add((spool.Add(change.Kv.ToByteArray()), change.Kv.CalculateSize()));
+                await FindNewestAsync(isOldEnough, waits: isFirst);
+                Since = since is null ? 0 : await RevisionAsync(since, now);
+                await ReadFromAsync(since is null ? _backup.ListedFrom?.Revision : Since - 1);
+                if (_backup.ListedFrom is null
+                    || (Ending is null && (since is null ? isEnough!() : CompactedAt < Since)))
+                {
+                    return;
+                }
             }
-        });
-        _witnesses.AddRange(now.Kvs.Where(pair => pair.ModRevision <= End));
-        await _backup.ReadAllAsync(_newest, this);
-        if (_witnesses is [var unknown, ..])
-        {
-            throw Foreign($"it lacks the change that the cluster made at revision {unknown.ModRevision}");
-        }
+            catch (CommandException e) when (e.Code == ExitCode.Error && isOldEnough is not null)
+            {
+                // The part that was not listed may have what is lacking. If not, the next attempt fails too.
+            }
 
-        if (live.CompactedAt > 0)
-        {
-            Ending = $"the backup ends at revision {End} ({_backup.Loss ?? BackupTime.Show(_newest.End)}), and the "
-                + $"cluster has compacted its history up to revision {live.CompactedAt}";
-            return;
+            long known = CompactedAt;
+            isOldEnough = isFirst && since is null ? copy => copy.Revision < known : null;
         }
-
-        recent.ForEach(change => Add(KeyValue.Parser.ParseFrom(spool.Read(change.Offset, change.Length)), null));
-        End = live.Revision;
     }
-
-    /// <summary>Returns the first revision of the period that <c>--since</c> names.</summary>
-    public async Task<long> RevisionAsync(SinceArgument since, DateTimeOffset now) =>
-        since.Revision > 0 || since.Age <= now - _newest.End
-            ? await since.RevisionAsync(_client)
-            : await _backup.RevisionAtAsync(since.Age < now - DateTimeOffset.UnixEpoch ? now - since.Age : default) + 1;
 
     /// <summary>Returns the keys at a revision from <see cref="CompactedAt"/> to <see cref="End"/>.</summary>
     public IEnumerable<KeyValue> StateAt(long revision) =>
@@ -168,15 +158,78 @@ internal sealed class RecordedPast : IChangeSink, IDisposable
         $"the backup is not that of this cluster: {evidence}. Nothing was restored. To copy keys from it anyway, use "
         + "`etcdctl export --from` and `etcdctl import`");
 
+    private async Task ReadFromAsync(long? from)
+    {
+        RangeResponse now = await SampleAsync();
+        if (_newest.Timeline.ClusterId != now.Header.ClusterId)
+        {
+            throw Foreign($"it has the cluster ID {_newest.Timeline.ClusterId:x}, and not {now.Header.ClusterId:x}");
+        }
+
+        (End, Ending) = (_newest.LastRevision, null);
+        if (End > now.Header.Revision)
+        {
+            throw Foreign($"it reaches revision {End}, but the cluster is at {now.Header.Revision}");
+        }
+
+        // The cluster's part is read first, because a compaction may take it while the backup is read.
+        using var spool = new ValueSpool();
+        List<(long Offset, int Length)> recent = [];
+        KeyPast live = await ScanClusterAsync(spool, recent);
+        _witnesses = [.. now.Kvs.Where(pair => pair.ModRevision <= End)];
+        long reached = await _backup.ReadAsync(this, from);
+        if (_witnesses.Find(pair => pair.ModRevision <= reached) is { } unknown)
+        {
+            throw Foreign($"it lacks the change that the cluster made at revision {unknown.ModRevision}");
+        }
+
+        if (reached < End)
+        {
+            End = reached;
+            live = await ScanClusterAsync(spool, recent);
+        }
+
+        if (live.CompactedAt > 0)
+        {
+            Ending = $"the backup ends at revision {End} ({_backup.Loss ?? BackupTime.Show(_newest.End)}), and the "
+                + $"cluster has compacted its history up to revision {live.CompactedAt}";
+            return;
+        }
+
+        recent.ForEach(change => Add(KeyValue.Parser.ParseFrom(spool.Read(change.Offset, change.Length)), null));
+        End = live.Revision;
+    }
+
+    /// <summary>Collects the cluster's own changes after <see cref="End"/>.</summary>
+    private async Task<KeyPast> ScanClusterAsync(ValueSpool spool, List<(long Offset, int Length)> recent)
+    {
+        var live = new KeyPast(_client);
+        recent.Clear();
+        await live.ScanAsync(_selection.Range, onlyDeletions: false, from: End + 1, take: change =>
+        {
+            if (_selection.Contains(change.Kv.Key.Span))
+            {
+                recent.Add((spool.Add(change.Kv.ToByteArray()), change.Kv.CalculateSize()));
+            }
+        });
+        return live;
+    }
+
+    /// <summary>Returns the first revision of the period that <c>--since</c> names.</summary>
+    private async Task<long> RevisionAsync(SinceArgument since, DateTimeOffset now) =>
+        since.Revision > 0 || since.Age <= now - _newest.End
+            ? await since.RevisionAsync(_client)
+            : await _backup.RevisionAtAsync(since.Age < now - DateTimeOffset.UnixEpoch ? now - since.Age : default) + 1;
+
     private bool IsKnown(KeyVersion version) => version.Position >= _recorded.Start;
 
     /// <summary>If the cluster has compacted changes that the backup lacks, they may be on their way to it.</summary>
-    private async Task FindNewestAsync()
+    private async Task FindNewestAsync(Func<FullCopy, bool>? isOldEnough, bool waits)
     {
         KeyRange range = _selection.Range;
-        for (int waited = 0; ; waited++)
+        for (int waited = waits ? 0 : MaxWaitSeconds; ; waited++)
         {
-            _newest = await _backup.NewestAsync();
+            _newest = await _backup.NewestAsync(isOldEnough);
             try
             {
                 await _client.Kv.GetAsync(new RangeRequest

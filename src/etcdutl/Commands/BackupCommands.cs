@@ -69,7 +69,7 @@ internal static class BackupCommands
     private static async Task<int> ListAsync(ToolContext context, Invocation invocation)
     {
         Printer printer = Printer.From(context, invocation.Flags);
-        BackupArchive archive = ArchiveFlags.Open(context, invocation);
+        BackupArchive archive = ArchiveFlags.Open(context, invocation).WithUnencrypted();
         (BackupCatalog catalog, Dictionary<TimelineId, long> lasting) =
             await GlobalFlags.Work(context, invocation.Flags).RunAsync(() =>
             {
@@ -87,7 +87,7 @@ internal static class BackupCommands
 
     private static Task<int> VerifyAsync(ToolContext context, Invocation invocation)
     {
-        BackupArchive archive = ArchiveFlags.Open(context, invocation);
+        BackupArchive archive = ArchiveFlags.Open(context, invocation).WithUnencrypted();
         bool isJson = Printer.From(context, invocation.Flags).Format == OutputFormat.Json;
         return GlobalFlags.Work(context, invocation.Flags).RunAsync("verify", isBytes: true, progress =>
         {
@@ -166,8 +166,8 @@ internal static class BackupCommands
         context.Out.Line(await GlobalFlags.Work(context, flags).RunAsync("restore", isBytes: true, progress =>
         {
             BackupCatalog catalog = CatalogOf(archive);
-            Chain chain = Choose(catalog, archive, target, "etcdutl restore", invocation);
-            WarnOfOtherHistories(catalog, archive, chain, context, flags);
+            BackupMoment moment = Find(catalog, archive, target, "etcdutl restore", context, invocation);
+            Chain chain = moment.Chain;
             var restore = new SnapshotRestore(options, disk, context.Clock, NullLog.Instance);
             if (restore.MemberCount > 1)
             {
@@ -177,7 +177,7 @@ internal static class BackupCommands
             (long Revision, DateTimeOffset Time) reached = default;
             warnings = restore.RunFrom(path =>
             {
-                reached = new ChainReplay(archive, disk, progress.Invoke).WriteTo(path, chain, target);
+                reached = moment.WriteTo(path, new ChainReplay(archive, disk, progress.Invoke));
                 return new RestoreFacts($"{chain.Timeline.Folder}/{reached.Revision}/{reached.Time.UtcTicks}")
                 {
                     UsedRevision = catalog.NewestRevision,

@@ -35,7 +35,7 @@ internal static class BackupDeleteCommand
 
     private static async Task<int> RunAsync(ToolContext context, Invocation invocation)
     {
-        BackupArchive archive = ArchiveFlags.Open(context, invocation);
+        BackupArchive archive = ArchiveFlags.Open(context, invocation).WithUnencrypted();
         OfflineWork work = GlobalFlags.Work(context, invocation.Flags);
         string name = invocation.Flags.Text(TimelineName.Name);
         (TimelineDeletion deletion, string description, string loss) =

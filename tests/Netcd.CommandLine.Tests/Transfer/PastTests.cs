@@ -132,6 +132,30 @@ public sealed class PastTests
     }
 
     [LinuxFact]
+    public async Task Undelete_reads_older_files_only_for_an_older_deletion()
+    {
+        await using BackedUpServer server = await BackedUpServer.StartAsync();
+        await server.PutAsync("old", "v");
+        await server.Client.Kv.DeleteAsync("old");
+        await server.PutAsync("new", "v");
+        await server.CompactAsync();
+        await server.Process.RestartAsync();
+        await Soon.TrueAsync(() => server.Chains.Length == 2);
+        long deleted = (await server.Client.Kv.DeleteAsync("new")).Header.Revision;
+        await server.CompactAsync();
+        Assert.Equal("old\n", (await server.RunAsync(["undelete", "old", "--dry-run", .. server.Backup])).Output);
+
+        // A read of this file would cause a warning.
+        Chain first = server.Chains[0];
+        File.WriteAllText(Path.Join(server.Location, first.Timeline.PathOf(first.Copy.Name)), "damaged");
+        foreach (string[] words in (string[][])[["new"], ["--prefix", "n", $"--since={deleted}"]])
+        {
+            ToolRun run = await server.RunAsync(["undelete", "--dry-run", .. words, .. server.Backup]);
+            Assert.Equal((0, "new\n", false), (run.ExitCode, run.Output, run.Error.Contains("damaged")));
+        }
+    }
+
+    [LinuxFact]
     public async Task Undelete_refuses_the_backup_of_another_cluster()
     {
         await using BackedUpServer other = await BackedUpServer.StartAsync();

@@ -121,20 +121,17 @@ internal sealed class BackupLosses(SimCluster cluster, Random random, string loc
         var newest = new RestoreTarget();
         try
         {
-            Chain chain = newest.ChooseFrom(catalog, archive);
-            long revision = new ChainReplay(archive, disk).WriteTo(Restored, chain, newest).Revision;
+            long revision = new BackupMoment(catalog, catalog, archive, newest, it => newest.ChooseFrom(it, archive))
+                .WriteTo(Restored, new ChainReplay(archive, disk)).Revision;
             if (revision != evidence || !DatabaseFile.HasPairsOf(cluster.Truth, revision, disk, Restored))
             {
                 cluster.Violations.Add("restore is complete", $"it gives revision {revision}; files show {evidence}");
             }
         }
-        catch (IOException) when (mayRefuse)
-        {
-            // The restore needed a damaged file, and said so.
-        }
         catch (OfflineException e) when (mayRefuse)
         {
-            if (!catalog.Losses().Any() && !catalog.Chains.Any(static c => c.LacksSegment))
+            bool namesFile = e.Message.Contains($" in {location} ", StringComparison.Ordinal);
+            if (!namesFile && !catalog.Losses().Any() && !catalog.Chains.Any(static c => c.LacksSegment))
             {
                 cluster.Violations.Add("restore is complete", $"verify finds nothing, but restore says: {e.Message}");
             }
