@@ -143,6 +143,13 @@ install_test_tools() {
     export NETCD_RCLONE=$test_tools/rclone-1.73.3/bin/rclone
   fi
 
+  # Unlike rclone, MinIO has versioning, Object Lock and access policies.
+  local minio=2025.01.20.14.49.07 minio_client=2025.08.13.08.35.41
+  install_conda_package minio-server "$minio" minio || return
+  install_conda_package minio-client "$minio_client" mc || return
+  export NETCD_MINIO=$test_tools/minio-server-$minio/bin/minio
+  export NETCD_MINIO_CLIENT=$test_tools/minio-client-$minio_client/bin/mc
+
   export NETCD_REAL_ETCD=${NETCD_REAL_ETCD:-$test_tools/etcd}
   scripts/real-etcd.sh "$NETCD_REAL_ETCD" || return
   local version

@@ -6,7 +6,7 @@ using Netcd.TestSupport;
 
 namespace Netcd.Backup.Tests;
 
-/// <summary>rclone as an S3 server that checks signatures, with one bucket named <c>bucket</c>.</summary>
+/// <summary>An S3 server that checks signatures, with one bucket named <c>bucket</c>.</summary>
 internal sealed class S3Server : IDisposable
 {
     private const string Secret = "se/cr+et";
@@ -18,10 +18,13 @@ internal sealed class S3Server : IDisposable
     /// <summary>The program, of release 1.65 or newer; null when there is none.</summary>
     private static string Program => Environment.GetEnvironmentVariable("NETCD_RCLONE") ?? "rclone";
 
+    /// <summary>Whether it is <see cref="Minio"/> instead of rclone. Set it before the start.</summary>
+    public bool IsMinio { get; set; }
+
     /// <summary>What clients need.</summary>
     public Dictionary<string, string> Variables => new() { ["AWS_ENDPOINT_URL"] = "http://" + _address, ["AWS_ACCESS_KEY_ID"] = "access-id", ["AWS_SECRET_ACCESS_KEY"] = Secret };
 
-    /// <summary>Where the objects of the bucket lie.</summary>
+    /// <summary>Where rclone keeps the objects of the bucket.</summary>
     public string Bucket => _folder["bucket"];
 
     public IBackupStore Open(string location, string secret = Secret) =>
@@ -30,6 +33,20 @@ internal sealed class S3Server : IDisposable
     /// <summary>Starts the server, or restarts it. With another secret, it refuses the clients' credentials.</summary>
     public async Task StartAsync(string secret = Secret)
     {
+        if (IsMinio)
+        {
+            var minio = new Minio(_folder, _address);
+            if (_process is not null)
+            {
+                minio.SetSecret("access-id", secret);
+                return;
+            }
+
+            _process = minio.Start();
+            await minio.PrepareAsync("access-id", secret);
+            return;
+        }
+
         Stop();
         Directory.CreateDirectory(Bucket);
         _process = Process.Start(

@@ -1,3 +1,4 @@
+using Netcd.Backup.Format;
 using Netcd.Backup.Stores;
 using Netcd.Processes;
 using Netcd.TestSupport;
@@ -10,25 +11,37 @@ public sealed class S3ServerTests : SdkTest, IDisposable
 
     public void Dispose() => _s3.Dispose();
 
-    [ExtendedFact]
-    public async Task Files_of_several_parts_and_lists_of_several_pages_are_whole()
+    [ExtendedTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Files_of_several_parts_and_lists_of_several_pages_are_whole(bool isMinio)
     {
-        string many = Directory.CreateDirectory(_s3.Bucket + "/é & co/many").FullName;
-        Enumerable.Range(0, 1100).ToList().ForEach(i => File.WriteAllText($"{many}/{i}", "x"));
+        _s3.IsMinio = isMinio;
+        string many = Directory.CreateDirectory(_s3.Bucket + "/etcd/é & co/many").FullName;
+        Enumerable.Range(0, 1010).ToList().ForEach(i => File.WriteAllText($"{many}/{i}", "x"));
         await _s3.StartAsync();
-        IBackupStore store = _s3.Open("s3://bucket/é & co/");
+        IBackupStore store = _s3.Open("s3://bucket/etcd/é & co/");
+        _ = ReadAhead.Of(store, Enumerable.Range(0, isMinio ? 1010 : 0), i =>
+        {
+            store.Write($"many/{i}", ["x"u8.ToArray()]);
+            return i;
+        }).Count();
         byte[] content = new byte[(16 << 20) + 5];
         new Random(1).NextBytes(content);
         store.Write("t/large", content.Chunk(1_000_003).Select(static piece => (ReadOnlyMemory<byte>)piece));
 
-        Assert.True(content.AsSpan().SequenceEqual(File.ReadAllBytes(_s3.Bucket + "/é & co/t/large")));
+        using var reader = new StoreReader(store, "t/large", []);
+        Assert.True(content.AsSpan().SequenceEqual(reader.Take(content.Length)));
         byte[] end = new byte[100];
         Assert.Equal(content[^10..], end[..store.Read("t/large", content.Length - 10, end)]);
         Assert.Equal(["many", "t"], store.List("").Order());
-        Assert.Equal(1100, store.List("many").Distinct().Count());
+        Assert.Equal(1010, store.List("many").Distinct().Count());
+        Assert.Contains("999", store.ListAfter("many", "998"));
         store.Delete("t/large");
         Assert.Throws<FileNotFoundException>(() => store.Read("t/large", 0, end));
-        Assert.Contains("create the bucket", Assert.Throws<IOException>(() => _s3.Open("s3://missing").List("")).Message);
+        Assert.Contains(
+            isMinio ? "must allow listing" : "create the bucket",
+            Assert.Throws<IOException>(() => _s3.Open("s3://missing").List("")).Message);
         Assert.Contains("check AWS_ACCESS_KEY_ID", Assert.Throws<IOException>(() => _s3.Open("s3://bucket", "wrong").List("")).Message);
     }
 

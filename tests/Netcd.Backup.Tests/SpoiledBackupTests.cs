@@ -31,8 +31,10 @@ public sealed class SpoiledBackupTests : SdkTest, IDisposable
     [ExtendedTheory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Each_way_of_spoiling_a_backup_is_reported_and_can_be_repaired(bool usesS3)
+    [InlineData(true, true)]
+    public async Task Each_way_of_spoiling_a_backup_is_reported_and_can_be_repaired(bool usesS3, bool isMinio = false)
     {
+        _s3.IsMinio = isMinio;
         _location = usesS3 ? "s3://bucket/etcd" : _folder["backup"];
         await (usesS3 ? _s3.StartAsync() : Task.CompletedTask);
         File.WriteAllText(Key, new string('a', 32));
