@@ -36,7 +36,7 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
           --care           instead of rows: netcd with and without backups, audit log and limits on clients
           --limits         instead of rows: netcd at its limits;
                            --rows chooses among redis, replication, ranges, crowds, pods, past,
-                           growth, restart, join and maintenance
+                           undelete, proof, growth, restart, join and maintenance
           --keys N         keys of --limits; default 10000000, which needs 45 GB
           --value-bytes N  size of their values; default 1024
           --gigabytes N    largest database of --limits --rows pods, in GB; default 30

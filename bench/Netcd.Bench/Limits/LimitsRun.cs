@@ -4,7 +4,10 @@ namespace Netcd.Bench.Limits;
 internal static class LimitsRun
 {
     private static readonly string[] Parts =
-        ["redis", "replication", "ranges", "crowds", "pods", "past", "growth", "restart", "join", "maintenance"];
+    [
+        "redis", "replication", "ranges", "crowds", "pods", "past", "undelete", "proof", "growth", "restart", "join",
+        "maintenance",
+    ];
 
     /// <summary>Measures the parts that are asked for and prints each line of a Markdown table when it is known.</summary>
     /// <exception cref="ArgumentException">No part has such a name.</exception>
@@ -47,7 +50,17 @@ internal static class LimitsRun
             await BackupHistory.RunAsync(options, table);
         }
 
-        if (Parts[6..].Any(options.Selects))
+        if (options.Selects("undelete"))
+        {
+            await RecentUndelete.RunAsync(options, table);
+        }
+
+        if (options.Selects("proof"))
+        {
+            await ProofCost.RunAsync(options, table);
+        }
+
+        if (Parts[8..].Any(options.Selects))
         {
             await RunLargeAsync(options, table);
         }
