@@ -126,7 +126,7 @@ internal sealed class V2Api(Proposer proposer, RaftLoop raft, V2Store store, Clu
     /// way.
     /// </summary>
     private V2Request Marked(V2Request request) =>
-        request is { PrevExist: true, Value.Length: 0 } && releases.AllUpdateV2Directories()
+        request is { PrevExist: true, Value.Length: 0 } && releases.AllRunNetcd()
             ? request with { UpdatesDirectory = true }
             : request;
 }

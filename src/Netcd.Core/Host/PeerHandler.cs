@@ -93,10 +93,6 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
     public void OnRelease(ulong from, EtcdVersion version) => Releases.Learn(from, version);
 
     /// <inheritdoc/>
-    public void OnV2DirectoryUpdates(ulong from, bool isSupported) =>
-        Releases.LearnV2DirectoryUpdates(from, isSupported);
-
-    /// <inheritdoc/>
     public void OnRaises(ulong from, bool isSupported) => Releases.LearnRaises(from, isSupported);
 
     /// <inheritdoc/>

@@ -170,7 +170,7 @@ internal sealed class MemoryPeers(string url, MemoryNetwork network) : IInProces
         if (EtcdVersion.TryParse(other.Handler!.Versions.Server, out EtcdVersion version))
         {
             Handler!.OnRelease(other.Handler.MemberId, version);
-            Handler.OnV2DirectoryUpdates(other.Handler.MemberId, isSupported: true);
+            Handler.OnProgram(other.Handler.MemberId, PeerProgram.Netcd);
             Handler.OnRaises(other.Handler.MemberId, isSupported: true);
         }
     }

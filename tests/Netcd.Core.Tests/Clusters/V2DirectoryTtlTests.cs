@@ -1,3 +1,4 @@
+using Netcd.Core.Replication.Peers;
 using Netcd.Core.State.V2;
 
 namespace Netcd.Core.Tests.Clusters;
@@ -37,7 +38,8 @@ public sealed class V2DirectoryTtlTests
     }
 
     private static void Report(TestCluster cluster, int member, bool isSupported) =>
-        cluster.Members[0].Member!.Releases.LearnV2DirectoryUpdates(cluster.Members[member].Id, isSupported);
+        cluster.Members[0].Member!.Releases.LearnProgram(
+            cluster.Members[member].Id, isSupported ? PeerProgram.Netcd : PeerProgram.Etcd);
 
     private static V2Result Propose(TestCluster cluster, V2Request request) =>
         cluster.Do(() => cluster.Members[0].Member!.V2.ProposeAsync(request).InStep());

@@ -160,10 +160,6 @@ internal sealed class ScriptedFollower : IPeerHandler, IAsyncDisposable
     {
     }
 
-    public void OnV2DirectoryUpdates(ulong from, bool isSupported)
-    {
-    }
-
     public void OnProgram(ulong from, PeerProgram program)
     {
     }

@@ -25,9 +25,6 @@ internal interface IPeerHandler
     /// <summary>Another member has said which version it runs.</summary>
     void OnRelease(ulong from, Membership.EtcdVersion version);
 
-    /// <summary>Reports whether another member applies TTL updates of v2 directories, which etcd 3.5 refuses.</summary>
-    void OnV2DirectoryUpdates(ulong from, bool isSupported);
-
     /// <summary>Records whether a sender applies the entry that raises the revision after a restore.</summary>
     void OnRaises(ulong from, bool isSupported);
 

@@ -15,7 +15,6 @@ internal sealed class PeerReleases(ClusterMembership membership, IPeerCalls call
 
     private readonly ConcurrentDictionary<ulong, EtcdVersion> _named = new();
     private readonly ConcurrentDictionary<ulong, Task> _asked = new();
-    private readonly ConcurrentDictionary<ulong, bool> _updatesV2Directories = new();
     private readonly ConcurrentDictionary<ulong, PeerProgram> _programs = new();
     private readonly ConcurrentDictionary<ulong, bool> _appliesRaises = new();
 
@@ -54,18 +53,9 @@ internal sealed class PeerReleases(ClusterMembership membership, IPeerCalls call
         }
     }
 
-    /// <summary>Records whether a member applies updates of v2 directories. Other senders are ignored.</summary>
-    internal void LearnV2DirectoryUpdates(ulong id, bool isSupported)
-    {
-        if (membership.View.Find(id) is not null)
-        {
-            _updatesV2Directories[id] = isSupported;
-        }
-    }
-
-    /// <summary>Checks whether every other member applied updates of v2 directories when it last connected.</summary>
-    internal bool AllUpdateV2Directories() => membership.View.Members.All(
-        member => member.Id == membership.LocalId || _updatesV2Directories.GetValueOrDefault(member.Id));
+    /// <summary>Returns whether every other member ran netcd when it last connected.</summary>
+    internal bool AllRunNetcd() => membership.View.Members.All(
+        member => member.Id == membership.LocalId || ProgramOf(member.Id) == PeerProgram.Netcd);
 
     /// <summary>Whether a member is known to run this version or a newer one.</summary>
     public bool AnySince(EtcdVersion version)

@@ -17,7 +17,7 @@ internal static class PeerHeaders
     /// <summary>Release of the sender.</summary>
     public const string ServerVersion = "X-Server-Version";
 
-    /// <summary>Present if the sender applies TTL updates of v2 directories. etcd ignores this header.</summary>
+    /// <summary>Present if the sender is netcd, which applies TTL updates of v2 directories, unlike etcd.</summary>
     public const string V2DirectoryUpdates = "X-Netcd-V2-Directory-Updates";
 
     /// <summary>Present if the sender can apply entries by the rules of the cluster version, as since 0.5.</summary>

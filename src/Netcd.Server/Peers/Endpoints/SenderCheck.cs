@@ -55,7 +55,6 @@ internal static class SenderCheck
         if (TryVersion(exchange.RequestHeaders[PeerHeaders.ServerVersion].ToString(), out EtcdVersion version))
         {
             handler.OnRelease(from, version);
-            handler.OnV2DirectoryUpdates(from, isNetcd);
             handler.OnRaises(from, exchange.RequestHeaders.ContainsKey(PeerHeaders.Raises));
             handler.OnProgram(from, isNetcd ? PeerProgram.Netcd : PeerProgram.Etcd);
         }

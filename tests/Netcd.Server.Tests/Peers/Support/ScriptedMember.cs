@@ -114,10 +114,6 @@ internal sealed class ScriptedMember(ulong memberId, ulong clusterId) : IPeerHan
             : Lease.IsAnswered ? PeerResult<EncodedLease>.Failed(Lease.Error)
             : PeerResult<EncodedLease>.NoAnswer(Lease.Reason));
 
-    public void OnV2DirectoryUpdates(ulong from, bool isSupported)
-    {
-    }
-
     public void OnProgram(ulong from, PeerProgram program)
     {
     }
