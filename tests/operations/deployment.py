@@ -169,6 +169,17 @@ class Deployment:
                 self.require("openssl", "ecparam", "-genkey", "-noout", "-name", "prime256v1", "-out", f"{name}.key")
             self.require(*request, "-key", "ca.key", "-out", "ca.crt", "-subj", "/CN=ca")
         names = ",".join(["IP:127.0.0.1", *(f"IP:{self.network}.{number}" for number in range(1, 40))])
-        request += ["-key", "member.key", "-out", "next.crt", "-subj", "/O=members", "-CA", "ca.crt", "-CAkey", "ca.key"]
+        request += [
+            "-key",
+            "member.key",
+            "-out",
+            "next.crt",
+            "-subj",
+            "/O=members",
+            "-CA",
+            "ca.crt",
+            "-CAkey",
+            "ca.key",
+        ]
         self.require(*request, "-addext", f"subjectAltName={names}", "-addext", "basicConstraints=CA:FALSE")
         (self.folder / "next.crt").replace(self.folder / "member.crt")
