@@ -2,7 +2,6 @@ using Microsoft.Extensions.Configuration;
 using Netcd.Client;
 using Netcd.Core.Host.Offline;
 using Netcd.Embedded;
-using Netcd.Extensions.Configuration;
 using Netcd.Processes;
 using Netcd.Storage.Disk.Local;
 using Netcd.Telemetry.Logging;

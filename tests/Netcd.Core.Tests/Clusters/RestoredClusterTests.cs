@@ -2,7 +2,6 @@ using Netcd.Core.Host.Offline;
 using Netcd.Core.Replication.Consensus;
 using Netcd.Core.State.Mvcc;
 using Netcd.Core.Tests.Releases;
-using Netcd.Storage.Disk;
 using Netcd.Storage.Disk.Memory;
 using Netcd.Telemetry.Logging;
 
