@@ -24,7 +24,7 @@ internal sealed class AuthFixture
         Tokens = new SimpleTokens(World, TimeSpan.FromSeconds(300));
         Store = new AuthStore(Tokens, new PasswordHashing(World, Bcrypt.MinCost, 1) { Tasks = TestTasks.Create() }, new MetricRegistry(), NullLog.Instance);
         Lessor = new Lessor(World.Clock, new LessorOptions(), new MetricRegistry(), NullLog.Instance);
-        Applier = new AuthApplier(Store, Lessor, Backend);
+        Applier = new AuthApplier(Store, Lessor, Backend) { Etcd34Patch = static () => null };
     }
 
     public StepWorld World { get; } = new();

@@ -81,7 +81,7 @@ internal static class GateScenario
                 metrics.Histogram("waits", "Waits.", [1]),
                 metrics.Counter("refusals", "Refusals."),
                 new FlowTotals(),
-                new MaintenancePace(TimeProvider.System, isOn: true, metrics.Counter("pauses", "Pauses.")),
+                new MaintenancePace(TimeProvider.System, isOn: true, metrics),
                 new MemberTasks(NullLog.Instance, round.Fail));
         }
     }

@@ -28,7 +28,7 @@ internal sealed class AuthApplier(AuthStore store, Lessor lessor, IBackendWriter
     public bool ShowsRightsOfRoot { get; init; }
 
     /// <summary>Returns the patch release of etcd 3.4 whose rules the other members follow, or null.</summary>
-    public Func<long?> Etcd34Patch { get; init; } = static () => null;
+    public required Func<long?> Etcd34Patch { get; init; }
 
     /// <summary>
     /// Checks that the user named in an entry may make its request. The effect on the store depends only on the log, so

@@ -68,7 +68,7 @@ internal sealed class ReplayStore : IDisposable
             var timing = new ApplyMetrics(world.Clock, TimeSpan.FromHours(1), metrics, log);
             var v3 = new V3Applier(_backend, new KvExecutor(_store, lessor), lessor, alarms, guards, options, timing)
             {
-                Auth = new AuthApplier(auth, lessor, _backend),
+                Auth = new AuthApplier(auth, lessor, _backend) { Etcd34Patch = static () => null },
                 Membership = new MembershipRequests(membership, _backend),
                 Store = _store,
                 Switch = new RuleSwitch(_backend, _store, log),
