@@ -133,8 +133,12 @@ internal sealed class IgnoredSecurity(FlagSettings used, ILog log)
             : [];
     }
 
-    // An operator who keeps only the ignored backup key could restore nothing.
-    private bool IsReplaced(FlagSpec flag, string ignored) => flag.Name == "backup-key-file"
-        ? used[flag.Target].Text == ignored || used["backup-to"].Text.Length == 0
-        : used[flag.Target].Text != flag.DefaultValue.Text;
+    // Without a backup, its other settings protect nothing, and backup scripts use the same names. With one, an
+    // operator who keeps only the ignored key could restore nothing.
+    private bool IsReplaced(FlagSpec flag, string ignored) => flag.Name switch
+    {
+        "backup-key-file" or "backup-keep" or "backup-keep-weekly" when used["backup-to"].Text.Length == 0 => true,
+        "backup-key-file" => used[flag.Target].Text == ignored,
+        _ => used[flag.Target].Text != flag.DefaultValue.Text,
+    };
 }
