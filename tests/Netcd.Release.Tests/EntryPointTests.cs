@@ -18,7 +18,8 @@ public sealed class EntryPointTests
     {
         string entryPoint = Path.Join(RepositoryPaths.Root, "packaging/image/entrypoint.sh");
         string script = $"""
-            env -i {variables} /bin/sh "$0" /bin/sh -c 'printf {Started}%s $ETCD_ROOT_PASSWORD$ETCD_ROOT_PASSWORD_FILE' ||
+            env -i {variables} /bin/sh "$0" \
+              /bin/sh -c 'printf {Started}%s $ETCD_ROOT_PASSWORD$ETCD_ROOT_PASSWORD_FILE' ||
               printf {Refused}
             """;
         Assert.Equal(expected, ReleaseFiles.Run("sh", "-c", script, entryPoint));

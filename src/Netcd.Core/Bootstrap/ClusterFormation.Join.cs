@@ -104,7 +104,10 @@ internal sealed partial class ClusterFormation
                 throw new BootstrapException(
                     $"cannot tell whether member {MemberIds.ToText(selfId)} has run before and lost its data, because "
                     + $"the members at {silent} did not confirm that it is new. Start them; if they are permanently "
-                    + "lost, see `etcdutl recover`") { Guard = "join-unconfirmed" };
+                    + "lost, see `etcdutl recover`")
+                {
+                    Guard = "join-unconfirmed",
+                };
             }
 
             await Task.Delay(JoiningPause, clock, cancellation);
@@ -115,7 +118,10 @@ internal sealed partial class ClusterFormation
 
     private BootstrapException HasRunBefore(ulong selfId) => new(
         $"member {MemberIds.ToText(selfId)} has run before, but {options.DataDirectory} holds none of its data: "
-        + RecoveryAdvice.AfterLoss(selfId)) { Guard = "join-has-run" };
+        + RecoveryAdvice.AfterLoss(selfId))
+    {
+        Guard = "join-has-run",
+    };
 
     // A member that has not started yet has no name. The log brings the real one.
     private static Member AsListed(Member member) => new()

@@ -13,8 +13,8 @@ internal static class StartDecision
         FileState.Replacement => new(StartKind.InstallDatabase),
         FileState.NoLog when facts.NeedsPeers =>
             new(facts.Options.AutoRejoin ? StartKind.Rejoin : StartKind.Join) { AsksPeers = true },
-        FileState.NoLog => Enter(facts, facts.Cluster ?? ClusterFormation.Describe(facts.Options))
-            with { AsksPeers = facts.Cluster is null },
+        FileState.NoLog when facts.Cluster is { } known => Enter(facts, known),
+        FileState.NoLog => Enter(facts, ClusterFormation.Describe(facts.Options)) with { AsksPeers = true },
         _ => facts.Log!.IsEmpty ? WithEmptyWal(facts, facts.Log.Owner) : restart!.Plan,
     };
 

@@ -29,11 +29,10 @@ public sealed class IntactCopyTests
         var random = new Random(seed);
         _backup = new SimulatedBackup(random);
         using var folder = new TempFolder();
-        _backup.Survivor.Kill(losePower: false);
+        _backup.LeaveSurvivor();
         Copy(_backup.Survivor.Disk, _backup.Survivor.Options.DataDirectory, folder["data"]);
         await using EtcdProcess server = await EtcdProcess.StartAsync(
-            NetcdServer.Path,
-            new() { DataDirectory = folder["data"], EmulatedVersion = null, Arguments = ["--force-new-cluster"] });
+            NetcdServer.Path, new() { DataDirectory = folder["data"], EmulatedVersion = null });
         for (int i = 0; i < LocationsPerSeed; i++)
         {
             using SpoiledLocation location = _location = new(_backup, random);

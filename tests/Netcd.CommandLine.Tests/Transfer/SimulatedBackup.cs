@@ -79,6 +79,17 @@ internal sealed class SimulatedBackup
             .ToDictionary(static last => last.Key, static last => last.Value!),
         StringComparer.Ordinal);
 
+    /// <summary>Stops all members, and leaves the survivor as a cluster of its own at the same revision.</summary>
+    public void LeaveSurvivor()
+    {
+        _cluster.MemberServes = null;
+        _cluster.Machines.ToList().ForEach(static machine => machine.Kill(losePower: false));
+        Survivor.Options = Survivor.Options with { ForceNewCluster = true, KeepsRevisions = true };
+        Survivor.Start();
+        Until(() => Survivor.IsServing);
+        Survivor.Kill(losePower: false);
+    }
+
     private void Step()
     {
         string key = $"k{_random.Next(5)}";

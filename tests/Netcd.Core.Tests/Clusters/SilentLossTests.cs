@@ -88,6 +88,7 @@ public sealed class SilentLossTests
             Assert.Equal(EtcdError.None, MemberChanges.Add(_cluster, 0, added.Url, isLearner: false));
             added.Start();
             _cluster.Run(() => added.IsAnnounced);
+            _cluster.RunFor(TimeSpan.FromSeconds(10));
         }
 
         First.Stop();
