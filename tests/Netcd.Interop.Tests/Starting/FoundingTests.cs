@@ -55,6 +55,7 @@ public sealed class FoundingTests : IAsyncLifetime
     {
         EtcdProcess server = await StartAsync(Member(0, 1));
         Assert.Equal("", Errors(Member(1, 2) with { DataDirectory = _files["n0/beside-a-running-server"] }));
+        Run(server, "put", "k", "v");
         await server.TerminateAsync();
 
         foreach (string wrong in (string[])[_files.Path, _files["n0/member"], _files["n0/data"]])
