@@ -36,7 +36,7 @@ public sealed class S3ServerTests : SdkTest, IDisposable
         Assert.Equal(content[^10..], end[..store.Read("t/large", content.Length - 10, end)]);
         Assert.Equal(["many", "t"], store.List("").Order());
         Assert.Equal(1010, store.List("many").Distinct().Count());
-        Assert.Contains("999", store.ListAfter("many", "998"));
+        Assert.Contains("999", store.ListAfter("many", "9985"));
         store.Delete("t/large");
         Assert.Throws<FileNotFoundException>(() => store.Read("t/large", 0, end));
         Assert.Contains(
