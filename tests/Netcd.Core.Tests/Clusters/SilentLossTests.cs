@@ -97,10 +97,13 @@ public sealed class SilentLossTests
         Assert.Contains("Remove --force-new-cluster", First.StartError?.Message);
 
         First.Options = First.Options with { ForceNewCluster = false };
-        _cluster.Start();
+        First.Start();
+        _cluster.Run(() => First.IsAnnounced);
         Assert.Equal(3, First.Member!.Membership.View.Members.Length);
         First.Options = First.Options with { ForceNewCluster = true };
-        Restart();
+        First.Stop();
+        First.Start();
+        _cluster.Run(() => First.IsAnnounced);
         Assert.Single(First.Member!.Membership.View.Members);
     }
 
