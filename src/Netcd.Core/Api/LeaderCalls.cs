@@ -126,7 +126,9 @@ internal sealed class LeaderCalls(RaftLoop raft, ClusterMembership membership, T
         Task<PeerResult<T>> attempt, (ulong, ulong) path, IDisposable? turn)
     {
         long started = clock.GetTimestamp();
-        while (!await attempt.WaitAtMostAsync(NextLook(started), clock))
+
+        // A change of threads would add a fifth to the cost of a forwarded renewal.
+        while (!await attempt.WaitAtMostAsync(NextLook(started), clock, isInline: true))
         {
             if (clock.GetElapsedTime(started) >= LongestTurn)
             {

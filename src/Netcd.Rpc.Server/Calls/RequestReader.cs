@@ -121,13 +121,13 @@ internal sealed class RequestReader(RpcCall call, Http2Stream stream, CallLifeti
         {
             if (!reserving.IsCompleted)
             {
-                stream.Connection.Credit.HoldUpload(stream);
+                stream.Connection.HoldUpload(stream);
             }
 
             _state.Memory = await reserving;
         }
 
-        stream.Connection.Credit.AdmitUpload(stream);
+        stream.Connection.AdmitUpload(stream);
         return _state.Memory as IUploadMemory;
     }
 

@@ -33,7 +33,7 @@ internal sealed partial class ResponseWriter
         long left = (long)MessageFrame.PrefixSize + size;
         for (int piece = 0; left > 0; piece++)
         {
-            if (piece > 0 && stream.Connection.Backlog.Wait(isPiece: true) is { } room)
+            if (piece > 0 && stream.Connection.WaitForRoom(isPiece: true) is { } room)
             {
                 await room;
             }

@@ -38,7 +38,7 @@ internal sealed partial class RpcCall
     /// How many bytes to write before the next <see cref="DrainAsync"/>, so that little waits for a slow client. It is
     /// between 8 and 64 KiB, depending on the client's window and the server's memory.
     /// </summary>
-    public int SendRoom => _connection.Backlog.RoomOf(_stream);
+    public int SendRoom => _settings.Output.RoomOf(_stream);
 
     /// <summary>Whether at least one message or the headers have been written.</summary>
     public bool HasResponseStarted => _response.HasStarted;
@@ -139,7 +139,7 @@ internal sealed partial class RpcCall
     /// Returns a task that completes when the client has read enough of the responses on its connection, or null if it
     /// has. Wait for it before you produce a response, so that a slow client cannot fill the memory.
     /// </summary>
-    public Task? WaitForConnection() => _connection.Backlog.Wait(isPiece: false);
+    public Task? WaitForConnection() => _connection.WaitForRoom(isPiece: false);
 
     internal void OnMessageReceived()
     {

@@ -13,7 +13,7 @@ namespace Netcd.Rpc.Calls;
 internal sealed partial class RpcCall : IStreamHandler
 {
     private readonly Http2Stream _stream;
-    private readonly Http2Connection _connection;
+    private readonly IStreamHost _connection;
     private readonly CallSettings _settings;
     private readonly CallLifetime _lifetime;
     private readonly RequestReader _request;

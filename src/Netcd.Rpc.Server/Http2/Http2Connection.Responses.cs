@@ -6,7 +6,14 @@ namespace Netcd.Rpc.Http2;
 // What handlers do to their streams. Any thread.
 internal sealed partial class Http2Connection
 {
-    /// <summary>Sends what a handler has flushed as far as the client's windows allow.</summary>
+    public void ReturnCredit(Http2Stream stream, int count) => Credit.Return(stream, count);
+
+    public void HoldUpload(Http2Stream stream) => Credit.HoldUpload(stream);
+
+    public void AdmitUpload(Http2Stream stream) => Credit.AdmitUpload(stream);
+
+    public Task? WaitForRoom(bool isPiece) => Backlog.Wait(isPiece);
+
     public ValueTask<FlushResult> FlushStream(Http2Stream stream)
     {
         ValueTask<FlushResult> result;
@@ -24,7 +31,6 @@ internal sealed partial class Http2Connection
         return result;
     }
 
-    /// <summary>Ends the response. What was written before goes first.</summary>
     public void EndResponse(Http2Stream stream, ResponseTrailers trailers)
     {
         lock (_lock)
@@ -40,7 +46,6 @@ internal sealed partial class Http2Connection
         RequestFlush();
     }
 
-    /// <summary>Ends a response whose status is all there is.</summary>
     public void EndResponse(Http2Stream stream, ResponseHead head, ResponseTrailers trailers)
     {
         lock (_lock)
@@ -56,7 +61,6 @@ internal sealed partial class Http2Connection
         RequestFlush();
     }
 
-    /// <summary>Lets a flush that waits end.</summary>
     public void WakeWriter(Http2Stream stream)
     {
         lock (_lock)
@@ -65,7 +69,6 @@ internal sealed partial class Http2Connection
         }
     }
 
-    /// <summary>Ends a stream at once.</summary>
     public void Reset(Http2Stream stream, Http2Error error)
     {
         lock (_lock)
@@ -83,9 +86,6 @@ internal sealed partial class Http2Connection
         RequestFlush();
     }
 
-    /// <summary>The handler has ended and does not use the stream any more.</summary>
-    /// <param name="stream">The stream.</param>
-    /// <param name="isReusable">Whether no other thread can still hold a reference to the stream's objects.</param>
     public void HandlerEnded(Http2Stream stream, bool isReusable)
     {
         bool hasUpdate;

@@ -11,7 +11,7 @@ namespace Netcd.Rpc.Http2;
 /// One HTTP/2 connection (RFC 9113). A single loop reads, decodes and starts handlers; handlers write from any thread. What both touch is
 /// guarded by one lock, which is never held while a handler runs or the transport works.
 /// </summary>
-internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWorkItem
+internal sealed partial class Http2Connection : IHttpConnection, IStreamHost, IThreadPoolWorkItem
 {
     private static readonly TimeSpan LingerTime = TimeSpan.FromSeconds(1);
 
@@ -86,7 +86,6 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
     /// <summary>Whether a client without that mark is disconnected unanswered. Set it before the connection runs.</summary>
     public bool RequiresNetcd { get; set; }
 
-    /// <summary>The client's address as text; <c>@</c> for a connection without one, as in Go.</summary>
     public string Peer => field ??= RemoteEndPoint?.ToString() ?? "@";
 
     /// <summary>Serves the connection until it ends and all its handlers have ended.</summary>
@@ -198,7 +197,6 @@ internal sealed partial class Http2Connection : IHttpConnection, IThreadPoolWork
         }
     }
 
-    /// <summary>Lets the output leave although the dispatcher is not open for all requests.</summary>
     public void ReleaseOutput() => _output.Release();
 
     /// <summary>Takes note of the client's SETTINGS, which are its first frame.</summary>

@@ -18,7 +18,7 @@ namespace Netcd.Rpc.Http2;
 internal sealed class Http2Exchange : HttpRequestFeatures, IStreamHandler, ITlsConnectionFeature
 {
     private readonly Http2Stream _stream;
-    private readonly Http2Connection _connection;
+    private readonly IStreamHost _connection;
     private readonly CancellationTokenSource _aborted = new();
     private readonly LimitedReader _body;
     private readonly PipeWriter _writer;
@@ -116,9 +116,9 @@ internal sealed class Http2Exchange : HttpRequestFeatures, IStreamHandler, ITlsC
 
     public override async Task HoldBodyAsync(Task admitted)
     {
-        _connection.Credit.HoldUpload(_stream);
+        _connection.HoldUpload(_stream);
         await admitted;
-        _connection.Credit.AdmitUpload(_stream);
+        _connection.AdmitUpload(_stream);
     }
 
     void IStreamHandler.ClientLeft() => _aborted.CancelAsync();

@@ -14,14 +14,14 @@ internal sealed class Http2Stream : IThreadPoolWorkItem
 
     private long _bodyLength;
 
-    public Http2Stream(Http2Connection connection)
+    public Http2Stream(IStreamHost connection)
     {
         Connection = connection;
         Input = new StreamInput(this);
         Output = new StreamOutput(this);
     }
 
-    public Http2Connection Connection { get; }
+    public IStreamHost Connection { get; }
 
     /// <summary>Method, path and headers of the request.</summary>
     public RequestHead Head { get; } = new();

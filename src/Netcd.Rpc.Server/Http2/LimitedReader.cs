@@ -22,7 +22,7 @@ internal sealed class LimitedReader(PipeReader inner, Http2Stream stream) : Pipe
         // A handler that keeps reading a large body has had its chance to hold it back.
         if (stream.Upload == UploadState.Undecided && _seen > HttpExchange.SmallBody)
         {
-            stream.Connection.Credit.AdmitUpload(stream);
+            stream.Connection.AdmitUpload(stream);
         }
 
         // The inner reader ignores tokens: it ends when the client disconnects.

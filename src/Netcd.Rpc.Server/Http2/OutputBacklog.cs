@@ -15,10 +15,6 @@ internal sealed class OutputBacklog(Lock gate, OutputBudget budget) : IThreadPoo
     private const int PieceLimit = 128 << 10;
     private const int CallLimit = 8 << 20;
     private const int ScarceLimit = 32 << 10;
-    private const int MinRoom = 8 << 10;
-
-    // With its frame headers, this much still fits into an array of 64 KiB.
-    private const int MaxRoom = 63 << 10;
     private const int HandlersPerRun = 16;
 
     [ThreadStatic]
@@ -59,10 +55,6 @@ internal sealed class OutputBacklog(Lock gate, OutputBudget budget) : IThreadPoo
             Add(change);
         }
     }
-
-    /// <summary>Returns how many bytes a stream should write next. Thread-safe.</summary>
-    public int RoomOf(Http2Stream stream) =>
-        budget.IsExceeded ? MinRoom : (int)Math.Clamp(stream.Output.FreeWindow, MinRoom, MaxRoom);
 
     /// <summary>Resumes all handlers, because nothing is sent anymore. Requires the lock.</summary>
     public void Close()
@@ -121,7 +113,7 @@ internal sealed class OutputBacklog(Lock gate, OutputBudget budget) : IThreadPoo
     }
 
     private bool HasRoom(bool isPiece) => Volatile.Read(ref _bytes) is var bytes
-        && (bytes < (isPiece ? MinRoom : ScarceLimit)
+        && (bytes < (isPiece ? OutputBudget.MinRoom : ScarceLimit)
             || (bytes < (isPiece ? PieceLimit : CallLimit) && !budget.IsExceeded));
 
     private void Add(long bytes)

@@ -26,7 +26,7 @@ internal sealed class ReceiveCredit(Lock gate, FrameWriter frames, int size, Act
         return more > 0;
     }
 
-    /// <summary>Lets the client send as many bytes again as a handler has examined.</summary>
+    /// <inheritdoc cref="IStreamHost.ReturnCredit"/>
     public void Return(Http2Stream stream, int count)
     {
         if (count == 0)
@@ -48,7 +48,7 @@ internal sealed class ReceiveCredit(Lock gate, FrameWriter frames, int size, Act
         }
     }
 
-    /// <summary>Stops the client from sending a large request, without blocking its other streams.</summary>
+    /// <inheritdoc cref="IStreamHost.HoldUpload"/>
     public void HoldUpload(Http2Stream stream)
     {
         lock (gate)
@@ -59,7 +59,7 @@ internal sealed class ReceiveCredit(Lock gate, FrameWriter frames, int size, Act
         Return(stream, stream.Input.CreditAll());
     }
 
-    /// <summary>Lets the client send the rest of a large request.</summary>
+    /// <inheritdoc cref="IStreamHost.AdmitUpload"/>
     public void AdmitUpload(Http2Stream stream)
     {
         lock (gate)

@@ -156,7 +156,7 @@ internal sealed class StreamInput(Http2Stream stream) : PipeReader, IValueTaskSo
             }
         }
 
-        stream.Connection.Credit.Return(stream, credit);
+        stream.Connection.ReturnCredit(stream, credit);
     }
 
     public override void CancelPendingRead()

@@ -169,6 +169,10 @@ internal sealed class RpcServer : IAsyncDisposable
     public ValueTask<Stream> DialAsync(RpcListener listener, System.Net.IPEndPoint? remote) =>
         new(_listeners.Single(p => p.Listener == listener).Dial(remote));
 
+    /// <summary>Creates a channel that calls the methods of a listener directly. The calls have the peer <c>@</c>.</summary>
+    public LocalChannel NewLocalChannel(RpcListener listener) =>
+        new(_listeners.Single(p => p.Listener == listener).NewDispatcher(), InProcessConnections, _options.Clock);
+
     /// <summary>
     /// Sets who may use HTTP/2 on the listeners that serve gRPC. The connections of other clients are closed, new ones
     /// before the handshake completes, so those clients choose another endpoint. HTTP/1.1 and in-process connections

@@ -121,7 +121,10 @@ internal sealed class SocketListener(RpcListener listener, RpcServer server) : I
 
     /// <summary>A connection of HTTP/2 to this listener, to be run.</summary>
     public Http2Connection NewHttp2Connection(Stream transport, EndPoint? remote, X509Certificate2? certificate, bool isTls) =>
-        new(transport, new StreamDispatcher(Listener.Services, Application, server.Calls, server.Opened), _options, remote, certificate, isTls);
+        new(transport, NewDispatcher(), _options, remote, certificate, isTls);
+
+    /// <summary>Creates the dispatcher of one connection or local channel.</summary>
+    public StreamDispatcher NewDispatcher() => new(Listener.Services, Application, server.Calls, server.Opened);
 
     /// <summary>Stops listening; open connections go on.</summary>
     public async ValueTask DisposeAsync()

@@ -34,21 +34,11 @@ internal sealed class StreamDispatcher(RpcServiceTable? services, HttpApplicatio
     /// <inheritdoc/>
     public void Start(Http2Stream stream)
     {
-        if (!Opened.IsCompletedSuccessfully)
+        if (!TryPrepare(stream, out RpcMethod? method))
         {
-            if (stream.IsGrpc)
-            {
-                _ = RunWhenOpenAsync(stream);
-                return;
-            }
-
-            stream.Connection.ReleaseOutput();
+            return;
         }
 
-        RpcMethod? method = stream.IsGrpc ? services?.Find(stream.Head.Path) : null;
-        stream.Endpoint = method;
-        bool mayNeedMemory = !stream.IsGrpc || method?.OneRequestHandler is not null;
-        stream.Upload = mayNeedMemory ? UploadState.Undecided : UploadState.Admitted;
         switch (method?.Kind)
         {
             case RpcMethodKind.Unary when !_slow.TakesPool(method.Index):
@@ -63,6 +53,26 @@ internal sealed class StreamDispatcher(RpcServiceTable? services, HttpApplicatio
             default:
                 ThreadPool.UnsafeQueueUserWorkItem(stream, preferLocal: false);
                 break;
+        }
+    }
+
+    /// <summary>Starts a call that has no connection, so a slow one delays only its caller. Thread-safe.</summary>
+    /// <param name="stream">The call.</param>
+    /// <param name="mayRunHere">Whether a handler that would run on a connection's loop may use this thread.</param>
+    public void StartLocal(Http2Stream stream, bool mayRunHere)
+    {
+        if (!TryPrepare(stream, out RpcMethod? method))
+        {
+            return;
+        }
+
+        if (mayRunHere && method?.Kind is RpcMethodKind.Unary or RpcMethodKind.BidiStream)
+        {
+            Run(stream);
+        }
+        else
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(stream, preferLocal: false);
         }
     }
 
@@ -82,6 +92,28 @@ internal sealed class StreamDispatcher(RpcServiceTable? services, HttpApplicatio
         {
             _ = RunHttpAsync(new Http2Exchange(stream, application));
         }
+    }
+
+    /// <summary>Finds the method of a request.</summary>
+    /// <returns>False if the request runs later, because the server is not open yet.</returns>
+    private bool TryPrepare(Http2Stream stream, out RpcMethod? method)
+    {
+        if (!Opened.IsCompletedSuccessfully)
+        {
+            if (stream.IsGrpc)
+            {
+                _ = RunWhenOpenAsync(stream);
+                method = null;
+                return false;
+            }
+
+            stream.Connection.ReleaseOutput();
+        }
+
+        stream.Endpoint = method = stream.IsGrpc ? services?.Find(stream.Head.Path) : null;
+        bool mayNeedMemory = !stream.IsGrpc || method?.OneRequestHandler is not null;
+        stream.Upload = mayNeedMemory ? UploadState.Undecided : UploadState.Admitted;
+        return true;
     }
 
     /// <summary>The object for a call. That of a unary call is used again; a stream's call may be known to other threads, so it is not.</summary>

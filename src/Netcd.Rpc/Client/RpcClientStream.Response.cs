@@ -13,55 +13,12 @@ internal sealed partial class RpcClientStream
     private bool _holdsMessage;
     private Stream? _responseBody;
     private byte[]? _rented;
-    private ReadOnlySequence<byte> _peeked;
 
     /// <summary>Whether large messages get arrays of their own, instead of ones from the pool.</summary>
     internal bool AllocatesLargeMessages { get; set; }
 
     /// <summary>The array that holds exactly the last large message, if it is not from the pool.</summary>
     internal byte[]? LargeMessage { get; private set; }
-
-    /// <summary>
-    /// Waits for the next message. If it has at least a size, the caller must read it with <see cref="PeekAsync"/>.
-    /// </summary>
-    /// <returns>The size of such a message, or 0 if the caller must continue with <see cref="ReadAsync"/>.</returns>
-    internal async ValueTask<long> TryBeginLargeMessageAsync(int minSize)
-    {
-        ReleaseMessage();
-        if (_status is not null)
-        {
-            return 0;
-        }
-
-        await BufferAsync(MessageFrame.PrefixSize).ConfigureAwait(false);
-        bool isLarge = MessageFrame.TryRead(_peeked, minSize - 1, out _, out uint length) == FrameResult.TooLarge
-            && new SequenceReader<byte>(_peeked).IsNext(0);
-        Skip(isLarge ? MessageFrame.PrefixSize : 0);
-        return isLarge ? length : 0;
-    }
-
-    /// <summary>Returns the next bytes of a large message. <see cref="Skip"/> must follow.</summary>
-    internal async ValueTask<ReadOnlySequence<byte>> PeekAsync(int count)
-    {
-        await BufferAsync(count).ConfigureAwait(false);
-        return _peeked.Length >= count ? _peeked.Slice(0, count) : Finish(isWhole: false).Payload;
-    }
-
-    /// <summary>Consumes the first bytes that <see cref="PeekAsync"/> returned.</summary>
-    internal void Skip(int count) => _reader!.AdvanceTo(_peeked.GetPosition(count));
-
-    private async ValueTask BufferAsync(int count)
-    {
-        try
-        {
-            _reader ??= await OpenAsync().ConfigureAwait(false);
-            _peeked = (await _reader.ReadAtLeastAsync(count, _cancellation.Token).ConfigureAwait(false)).Buffer;
-        }
-        catch (Exception e) when (e is not RpcException)
-        {
-            throw Translate(e);
-        }
-    }
 
     private async ValueTask<PipeReader> OpenAsync()
     {

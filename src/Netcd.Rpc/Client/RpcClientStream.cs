@@ -200,9 +200,6 @@ internal sealed partial class RpcClientStream : IAsyncDisposable
         _cancellation.Dispose();
     }
 
-    /// <summary>Waits until the headers of a stream are sent or the call has ended. It never throws.</summary>
-    internal Task WhenOpenedAsync() => Task.WhenAny(_body!.Stream, _sent);
-
     internal static T Parse<T>(ReadOnlySequence<byte> payload, MessageParser<T> parser)
         where T : class, IMessage<T>
     {

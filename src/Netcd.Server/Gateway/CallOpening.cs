@@ -8,7 +8,7 @@ namespace Netcd.Server.Gateway;
 /// <summary>Holds a JSON call back until it has its request and a turn to open its gRPC call.</summary>
 /// <remarks>
 /// The request is read before the gRPC call opens, so that the call can report all of its waits. A turn never waits for
-/// a client, or for another call, because the gateway's channel adds connections as needed.
+/// a client, or for another call.
 /// </remarks>
 internal sealed class CallOpening(ResourcePool pool, Flow flow, IGatewayPeer peer) : IDisposable
 {

@@ -7,6 +7,7 @@ using Netcd.Protocol.Errors;
 using Netcd.Rpc;
 using Netcd.Rpc.Client;
 using Netcd.Rpc.Http;
+using Netcd.Rpc.Server;
 using Netcd.Rpc.Wire;
 using Netcd.Server.Calls;
 using Netcd.Server.Limits;
@@ -18,9 +19,9 @@ namespace Netcd.Server.Gateway;
 /// Answers <c>POST /v3/…</c> with JSON, by calling this server's own gRPC methods. Thread-safe. Statuses, error texts and framing are
 /// those of grpc-gateway v2, which Debian's etcd 3.5 and etcd 3.6 have; the form of the JSON is that of official releases of 3.5.
 /// </summary>
-/// <param name="channel">A connection to this server's methods.</param>
+/// <param name="channel">Calls this server's methods.</param>
 /// <param name="scheduler">Gives calls their turns to open, and to convert long lists.</param>
-internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler) : IHttpHandler
+internal sealed class JsonGateway(LocalChannel channel, RequestScheduler scheduler) : IHttpHandler
 {
     private const string Prefix = "/v3/";
     private const string OldPrefix = "/v3beta/";
@@ -33,7 +34,7 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
 
     /// <summary>The pages of a gateway that calls over a channel.</summary>
     public static IEnumerable<KeyValuePair<string, IHttpHandler>> EndpointsOf(
-        RpcChannel channel, RequestScheduler scheduler)
+        LocalChannel channel, RequestScheduler scheduler)
     {
         var gateway = new JsonGateway(channel, scheduler);
         return [new(Prefix, gateway), new(OldPrefix, gateway)];
@@ -120,8 +121,7 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
         // A client that has closed its side gets the answer all the same, unless that may take for ever.
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(route.Waits ? peer.Aborted : CancellationToken.None);
         var options = new RpcCallOptions { Metadata = metadata, Cancellation = cancellation.Token, Timeout = timeout };
-        await using RpcClientStream call = channel.OpenStream(route.Method, options);
-        await call.WhenOpenedAsync();
+        using LocalCall call = channel.Open(route.Method, options);
         byte[] request = opening.Finish();
         AbandonedCallTimer? timer = null;
         Task<RpcStatus?> sending = Task.FromResult<RpcStatus?>(null);
@@ -137,7 +137,7 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
                 timer = route.MayQueue
                     ? new(cancellation, peer.Aborted, route.IsWrite(request), opening.Queued, logins)
                     : null;
-                await SendOneAsync(call, request);
+                await call.WriteAsync(request, isLast: true);
             }
 
             await (route.GivesStream
@@ -151,35 +151,25 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
         finally
         {
             timer?.Dispose();
-            await cancellation.CancelAsync();
-            await sending.ContinueWith(static _ => { }, TaskScheduler.Default);
-        }
-    }
-
-    private static async ValueTask SendOneAsync(RpcClientStream call, byte[] request)
-    {
-        try
-        {
-            await call.WriteAsync(request);
-            call.CompleteWrites();
-        }
-        catch (Exception e) when (e is RpcException or OperationCanceledException)
-        {
-            // The status of the call says why; whoever reads the answer gets it.
-            call.CompleteWrites();
+            if (!sending.IsCompleted)
+            {
+                await cancellation.CancelAsync();
+                await sending.ContinueWith(static _ => { }, TaskScheduler.Default);
+            }
         }
     }
 
     /// <summary>Passes the client's requests on until it has sent all, or one that is none; the answers go on after that.</summary>
     /// <returns>The error for a request that could not be read, for which the call has been canceled.</returns>
     private static async Task<RpcStatus?> SendAllAsync(
-        GatewayRoute route, IGatewayPeer peer, RpcClientStream call, CancellationTokenSource cancellation)
+        GatewayRoute route, IGatewayPeer peer, LocalCall call, CancellationTokenSource cancellation)
     {
         try
         {
-            while (await peer.ReadAsync(cancellation.Token) is { } json)
+            bool isOpen = true;
+            while (isOpen && await peer.ReadAsync(cancellation.Token) is { } json)
             {
-                await call.WriteAsync(new JsonToProto(json).Encode(route.Request));
+                isOpen = await call.WriteAsync(new JsonToProto(json).Encode(route.Request));
             }
         }
         catch (BadHttpRequestException e)
@@ -188,7 +178,7 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
             return new RpcStatus(CodeOf(e), e.Message);
         }
         catch (Exception e) when (
-            e is GatewayException or RpcException or OperationCanceledException or IOException or WebSocketException)
+            e is GatewayException or OperationCanceledException or IOException or WebSocketException)
         {
             // A request that is none ends the client's side, as in etcd; a call that is over tells its reader.
         }
@@ -205,7 +195,7 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
     };
 
     private async Task AnswerAsync(
-        GatewayRoute route, IGatewayPeer peer, RpcClientStream call, Flow flow, AbandonedCallTimer? timer,
+        GatewayRoute route, IGatewayPeer peer, LocalCall call, Flow flow, AbandonedCallTimer? timer,
         JsonTurn? turn)
     {
         var json = new ArrayBufferWriter<byte>();
@@ -232,7 +222,7 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
     }
 
     private async Task AnswerLinesAsync(
-        GatewayRoute route, IGatewayPeer peer, RpcClientStream call, Flow flow, Task<RpcStatus?> sending)
+        GatewayRoute route, IGatewayPeer peer, LocalCall call, Flow flow, Task<RpcStatus?> sending)
     {
         var json = new ArrayBufferWriter<byte>();
         bool hasStarted = false;
@@ -266,29 +256,33 @@ internal sealed class JsonGateway(RpcChannel channel, RequestScheduler scheduler
     /// <returns>False if the call has ended.</returns>
     /// <exception cref="EndOfStreamException">The call failed in the middle of a large response.</exception>
     private async ValueTask<bool> TryConvertAsync(
-        GatewayRoute route, IGatewayPeer peer, RpcClientStream call, Flow flow, ArrayBufferWriter<byte> json,
+        GatewayRoute route, IGatewayPeer peer, LocalCall call, Flow flow, ArrayBufferWriter<byte> json,
         AbandonedCallTimer? timer = null, JsonTurn? turn = null)
     {
-        long large = await call.TryBeginLargeMessageAsync(StreamingJson.LargeMessage);
+        int? next = await call.BeginMessageAsync();
         timer?.Dispose();
+        if (next is not { } size)
+        {
+            return false;
+        }
+
+        bool isLarge = size >= StreamingJson.LargeMessage;
         try
         {
-            if (large > 0)
+            if (isLarge)
             {
-                await new StreamingJson(call, json, peer, scheduler.Work, flow, turn).WriteAsync(route.Response, large);
-            }
-            else if (await call.ReadAsync() is { IsEnd: false } message)
-            {
-                new ProtoToJson(json).Write(route.Response, message.Payload.ToArray());
+                await new StreamingJson(call, json, peer, scheduler.Work, flow, turn).WriteAsync(route.Response, size);
             }
             else
             {
-                return false;
+                ReadOnlyMemory<byte> message = await call.PeekAsync(size);
+                new ProtoToJson(json).Write(route.Response, message.Span);
+                call.Skip(size);
             }
 
-            return route.GivesStream || (await call.ReadAsync()).IsEnd;
+            return route.GivesStream || await call.BeginMessageAsync() is null;
         }
-        catch (Exception e) when (large > 0 && e is RpcException or OperationCanceledException)
+        catch (Exception e) when (isLarge && e is RpcException or OperationCanceledException)
         {
             throw new EndOfStreamException("a large response could not be completed", e);
         }

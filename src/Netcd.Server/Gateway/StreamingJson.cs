@@ -5,7 +5,7 @@ using Google.Protobuf.Reflection;
 using Netcd.Core.Runtime.Scheduling;
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Errors;
-using Netcd.Rpc.Client;
+using Netcd.Rpc.Server;
 using Netcd.Server.Calls;
 
 namespace Netcd.Server.Gateway;
@@ -21,7 +21,7 @@ namespace Netcd.Server.Gateway;
 /// <param name="flow">The flow that is charged for those turns.</param>
 /// <param name="turn">Replaces those turns while it is held. It ends early for a slow client or a huge list.</param>
 internal sealed class StreamingJson(
-    RpcClientStream call, ArrayBufferWriter<byte> json, IGatewayPeer peer, HeavyWork work, Flow flow, JsonTurn? turn)
+    LocalCall call, ArrayBufferWriter<byte> json, IGatewayPeer peer, HeavyWork work, Flow flow, JsonTurn? turn)
 {
     /// <summary>The size from which a message is converted field by field.</summary>
     public const int LargeMessage = 16 << 10;
@@ -74,9 +74,8 @@ internal sealed class StreamingJson(
             }
             else
             {
-                call.Skip(0);
-                ReadOnlySequence<byte> whole = await call.PeekAsync(start + content);
-                new ProtoToJson(json).WriteValue(field, whole.IsSingleSegment ? whole.FirstSpan : whole.ToArray());
+                ReadOnlyMemory<byte> whole = await call.PeekAsync(start + content);
+                new ProtoToJson(json).WriteValue(field, whole.Span);
                 call.Skip(start + content);
             }
 
@@ -93,10 +92,9 @@ internal sealed class StreamingJson(
         for (int count; length > 0; length -= count)
         {
             count = Math.Min(length, BytesPerStep);
-            ReadOnlySequence<byte> bytes = await call.PeekAsync(count);
+            ReadOnlyMemory<byte> bytes = await call.PeekAsync(count);
             Span<byte> text = json.GetSpan(Base64.GetMaxEncodedToUtf8Length(count));
-            bytes.CopyTo(text);
-            Base64.EncodeToUtf8InPlace(text, count, out int written);
+            Base64.EncodeToUtf8(bytes.Span, text, out _, out int written);
             json.Advance(written);
             call.Skip(count);
             await SendIfFullAsync();
@@ -121,18 +119,16 @@ internal sealed class StreamingJson(
     }
 
     /// <summary>Returns a field's number, the size of its tag and first varint, and the bytes that follow.</summary>
-    private static (int Number, int Start, int Content) Parse(ReadOnlySequence<byte> bytes)
+    private static (int Number, int Start, int Content) Parse(ReadOnlyMemory<byte> bytes)
     {
-        Span<byte> copy = stackalloc byte[(int)bytes.Length];
-        bytes.CopyTo(copy);
-        ReadOnlySpan<byte> rest = copy;
+        ReadOnlySpan<byte> rest = bytes.Span;
         if (!ProtoReader.TryVarint(ref rest, out ulong tag) || !ProtoReader.TryVarint(ref rest, out ulong value))
         {
             throw new InvalidDataException("the response is not a valid message");
         }
 
         bool hasContent = (ProtoReader.WireType)(tag & 7) == ProtoReader.WireType.Bytes;
-        return ((int)(tag >> 3), copy.Length - rest.Length, hasContent ? (int)value : 0);
+        return ((int)(tag >> 3), bytes.Length - rest.Length, hasContent ? (int)value : 0);
     }
 
     private void WriteSeparator(FieldDescriptor? last, FieldDescriptor field)

@@ -165,6 +165,9 @@ public sealed class EtcdServer : IAsyncDisposable
     /// <summary>The client and metrics listeners, with the ports that were bound.</summary>
     internal IEnumerable<RpcListener> ClientListeners => _listeners.Clients.Listeners.Where(static listener => listener.BoundEndPoint is not null);
 
+    /// <inheritdoc cref="ServerListeners.Gateway"/>
+    internal LocalChannel Gateway => _listeners.Gateway;
+
     /// <summary>
     /// Starts the member, waits until it has published its attributes to the cluster, and then serves clients.
     /// </summary>

@@ -1,6 +1,7 @@
 using Netcd.Primitives;
 using Netcd.Rpc.Connections;
 using Netcd.Rpc.Http2;
+using Netcd.Rpc.Server;
 
 namespace Netcd.Server.World;
 
@@ -23,6 +24,7 @@ internal sealed class ServingThreads : IServingThreads
     public string? Role => TimerThread.IsCurrent ? "a timer thread"
         : Thread.CurrentThread.Name == SocketThreadName ? "a socket thread"
         : Http2Connection.IsReadingRequests ? "the read loop of a connection"
+        : LocalStream.IsDelivering ? "the caller of a local call"
         : null;
 
     /// <inheritdoc/>

@@ -5,6 +5,7 @@ using Netcd.Core.Membership;
 using Netcd.Core.Runtime.Scheduling;
 using Netcd.Protocol.Rpc;
 using Netcd.Rpc.Client;
+using Netcd.Rpc.Server;
 using Netcd.Server.Calls;
 using Netcd.Server.Gateway;
 using Netcd.Server.Tests.Support;
@@ -147,13 +148,12 @@ public sealed class StreamingJsonTests : IAsyncLifetime
     {
         List<KeyValuePair<string, string>> metadata = [];
         using var turn = new JsonTurn(metadata);
-        await using RpcClientStream call = _server.Channel.OpenStream(Range, new() { Metadata = metadata });
-        await call.WriteAsync(All);
-        call.CompleteWrites();
+        using LocalCall call = _server.Gateway.Open(Range, new() { Metadata = metadata });
+        await call.WriteAsync(All.ToByteArray(), isLast: true);
         var json = new ArrayBufferWriter<byte>();
         var peer = new RecordingPeer(() => _reserved.Add(Pool.Used), reads ?? Task.CompletedTask);
 
-        long size = await call.TryBeginLargeMessageAsync(StreamingJson.LargeMessage);
+        int size = Assert.NotNull(await call.BeginMessageAsync());
         await new StreamingJson(call, json, peer, _server.Scheduler.Work, Lister, turn)
             .WriteAsync(RangeResponse.Descriptor, size);
 

@@ -2,6 +2,7 @@ using System.Net;
 using Netcd.Core.Host;
 using Netcd.Core.Membership;
 using Netcd.Rpc.Client;
+using Netcd.Rpc.Server;
 using Netcd.Server.Hosting;
 using Netcd.Storage.Disk;
 using Netcd.Storage.Disk.Local;
@@ -43,6 +44,9 @@ internal sealed class RunningServer : IAsyncDisposable
 
     /// <summary>To its pages.</summary>
     public HttpClient Http { get; }
+
+    /// <summary>Calls its gRPC methods as the JSON gateway does.</summary>
+    public LocalChannel Gateway => _server.Gateway;
 
     /// <summary>Starts one whose cluster has decided on its version.</summary>
     /// <param name="release">What it stands for.</param>

@@ -24,10 +24,13 @@ internal static class TaskWaiting
     }
 
     /// <summary>Waits for a task, but not longer than a limit.</summary>
+    /// <remarks>With <c>isInline</c>, the caller continues on the thread of the task or the timer.</remarks>
     /// <returns>False when the time was over first.</returns>
-    public static async Task<bool> WaitAtMostAsync(this Task task, TimeSpan limit, TimeProvider clock)
+    public static async Task<bool> WaitAtMostAsync(
+        this Task task, TimeSpan limit, TimeProvider clock, bool isInline = false)
     {
-        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var ended = new TaskCompletionSource(
+            isInline ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously);
         using ITimer timer = clock.CreateTimer(static state => ((TaskCompletionSource)state!).TrySetResult(), ended, limit, Timeout.InfiniteTimeSpan);
         _ = ForwardAsync(task, ended);
         await ended.Task;

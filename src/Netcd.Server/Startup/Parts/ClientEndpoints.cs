@@ -4,8 +4,8 @@ using Netcd.Core.Host;
 using Netcd.Core.Membership;
 using Netcd.Core.Replication.Consensus;
 using Netcd.Core.State.Membership;
-using Netcd.Rpc.Client;
 using Netcd.Rpc.Http;
+using Netcd.Rpc.Server;
 using Netcd.Server.Audit;
 using Netcd.Server.Classic;
 using Netcd.Server.Gateway;
@@ -27,14 +27,14 @@ internal sealed class ClientEndpoints
     /// <summary>Creates the endpoints for a member.</summary>
     /// <param name="member">The member.</param>
     /// <param name="options">The server's settings.</param>
-    /// <param name="gateway">A connection to the member's gRPC methods, for JSON calls.</param>
+    /// <param name="gateway">Calls the member's gRPC methods for JSON requests.</param>
     /// <param name="console">The console, or null if these ports do not serve it.</param>
     /// <param name="status">The endpoints that are already being served.</param>
     /// <param name="peers">Statistics about peer traffic.</param>
     /// <param name="audit">The audit log, or null.</param>
     /// <param name="metrics">Counts requests of the v2 API.</param>
     /// <param name="log">The log.</param>
-    public ClientEndpoints(EtcdMember member, EtcdOptions options, RpcChannel gateway, ConsoleHandler? console, StatusEndpoints status, PeerStatistics peers, AuditLog? audit, MetricRegistry metrics, ILog log)
+    public ClientEndpoints(EtcdMember member, EtcdOptions options, LocalChannel gateway, ConsoleHandler? console, StatusEndpoints status, PeerStatistics peers, AuditLog? audit, MetricRegistry metrics, ILog log)
     {
         KeyValuePair<string, IHttpHandler>[] debugging = options.Monitoring.EnablePprof
             ? [new(ProfileEndpoints.Path, new ProfileEndpoints(TimeProvider.System)), new("/config/local/log", new LogLevelEndpoint(options.Log.Switch, log))]

@@ -1,7 +1,6 @@
 using Netcd.Core.Host;
 using Netcd.Core.Runtime.Lifecycle;
 using Netcd.Rpc.Calls;
-using Netcd.Rpc.Client;
 using Netcd.Rpc.Health;
 using Netcd.Rpc.Http;
 using Netcd.Rpc.Server;
@@ -26,7 +25,6 @@ namespace Netcd.Server.Startup.Parts;
 /// <summary>Connects the listeners to a member: its gRPC services, their interceptors and the HTTP endpoints.</summary>
 internal sealed class ServerApi : IAsyncDisposable
 {
-    private readonly RpcChannel _gateway;
     private readonly EtcdOptions _options;
     private readonly ILog _log;
     private readonly MemberConsole? _console;
@@ -63,14 +61,6 @@ internal sealed class ServerApi : IAsyncDisposable
         _sharing = new SharingService(
             member, options, callers, scheduling, credentials, network.Http, audit, events, metrics, log);
         _sharing.Register(listeners.Services);
-        _gateway = new RpcChannel(listeners.InProcess.EndPoint, new RpcChannelOptions
-        {
-            Dial = (_, _) => listeners.Clients.DialAsync(listeners.InProcess),
-            MaxSendMessageSize = int.MaxValue,
-
-            // Every slow JSON client fills its window, so this is the smallest one that the runtime allows.
-            StreamWindowSize = ushort.MaxValue,
-        });
         RecentCalls? recent = null;
         if (options.Http.EnableConsole)
         {
@@ -79,7 +69,7 @@ internal sealed class ServerApi : IAsyncDisposable
         }
 
         var endpoints = new ClientEndpoints(
-            member, options, _gateway, _consoleHasOwnUrl ? null : _console?.Handler, listeners.Status,
+            member, options, listeners.Gateway, _consoleHasOwnUrl ? null : _console?.Handler, listeners.Status,
             network.Statistics, audit, metrics, log);
         HttpEndpoints = endpoints.Client;
         Connect(guard, member, listeners, endpoints.Classic);
@@ -147,10 +137,9 @@ internal sealed class ServerApi : IAsyncDisposable
     /// <summary>Signals that the member has caught up with its cluster.</summary>
     public void Begin() => _sharing.Times.Begin();
 
-    /// <summary>Closes the gateway's connection and the console. Stop the listeners first.</summary>
+    /// <summary>Closes the console. Stop the listeners first.</summary>
     public async ValueTask DisposeAsync()
     {
-        _gateway.Dispose();
         if (_console is not null)
         {
             await _console.DisposeAsync();

@@ -81,6 +81,9 @@ internal sealed class ServerListeners : IAsyncDisposable
     /// <summary>The listener for gRPC connections from inside the process.</summary>
     public RpcListener InProcess { get; }
 
+    /// <summary>Calls the gRPC methods for the JSON gateway.</summary>
+    public LocalChannel Gateway => field ??= Clients.NewLocalChannel(InProcess);
+
     /// <summary>The endpoints that are served during startup.</summary>
     public StatusEndpoints Status { get; }
 
