@@ -104,7 +104,8 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
         }
 
         options = options with { Netcd = Program("--netcd", static () => Path.Combine(RepositoryPaths.Root, "artifacts", "netcd", "etcd")) };
-        return mode is BenchMode.Limits or BenchMode.Care ? options : options with
+        bool needsEtcd = mode == BenchMode.Limits ? options.Selects("maintenance") : mode != BenchMode.Care;
+        return !needsEtcd ? options : options with
         {
             Real = Program("--real", static () => Fetched(static () => RealEtcd.V35)),
             RealV2 = Program("--real-v2", static () => Fetched(static () => RealEtcd.V34)),

@@ -25,6 +25,8 @@ internal static class InterfaceScenarios
             GrpcUses.Renewals(Quiet),
             GrpcUses.PacedPuts(Quiet, perSecond: 100, divisor: 100),
             GrpcUses.PacedPuts(Quiet, perSecond: 1000, divisor: 10),
+            SystemCallFloor.PacedPuts(perSecond: 100, divisor: 100),
+            SystemCallFloor.PacedPuts(perSecond: 1000, divisor: 10),
             GrpcUses.NewConnections(Quiet),
             Use.OfCalls($"{Quiet}: N health checks on new connections", 100, static (stage, _) =>
                 stage.Http.GetAsync("/health", closes: true)),

@@ -79,7 +79,7 @@ internal sealed class LargeStore(ServerUnderTest server, Sizes sizes, LimitsTabl
         return (server.StartTime.TotalSeconds, Stopwatch.GetElapsedTime(started).TotalSeconds);
     }
 
-    private async Task FillAsync()
+    internal async Task FillAsync()
     {
         ByteString value = Filler.Value(sizes.LargeValueBytes);
         for (int from = 0; from < sizes.LargeKeys; from += KeysPerProgressLine)

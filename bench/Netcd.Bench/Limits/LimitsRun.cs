@@ -64,6 +64,13 @@ internal static class LimitsRun
         {
             await RunLargeAsync(options, table);
         }
+
+        if (options.Selects("maintenance"))
+        {
+            await using ServerUnderTest etcd = await ServerUnderTest.StartAsync(options.Real, LargeStore.Quota);
+            await new LargeStore(etcd, options.Sizes, table).FillAsync();
+            await new Upkeep(etcd, options, table).AllAtOnceAsync("etcd");
+        }
     }
 
     private static async Task CompareReplicationAsync(BenchOptions options, LimitsTable table)
@@ -103,7 +110,7 @@ internal static class LimitsRun
 
         if (options.Selects("maintenance"))
         {
-            await upkeep.AllAtOnceAsync();
+            await upkeep.AllAtOnceAsync("netcd");
         }
     }
 }

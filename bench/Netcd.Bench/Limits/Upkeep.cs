@@ -26,7 +26,8 @@ internal sealed class Upkeep(ServerUnderTest server, BenchOptions options, Limit
     }
 
     /// <summary>A snapshot, a compaction, a defragmentation, a range of 1 GB and a new member begin together.</summary>
-    public async Task AllAtOnceAsync()
+    /// <param name="program">The name of the server in the rows.</param>
+    public async Task AllAtOnceAsync(string program)
     {
         using var channel = new RpcChannel(server.EndPoint);
         StatusResponse status = await channel.UnaryAsync("/etcdserverpb.Maintenance/Status", new StatusRequest(), StatusResponse.Parser);
@@ -45,11 +46,11 @@ internal sealed class Upkeep(ServerUnderTest server, BenchOptions options, Limit
         await using ServerUnderTest learner = await server.AddLearnerAsync();
         await work;
         var busy = await probe.StopAsync();
-        table.Add("all maintenance at once: seconds", Stopwatch.GetElapsedTime(started).TotalSeconds);
-        table.Compare("a read meanwhile: p99 ms, beside a quiet server", busy.Read.Percentile(0.99), quiet.Read.Percentile(0.99), 2);
-        table.Compare("a put meanwhile: p99 ms, beside a quiet server", busy.Write.Percentile(0.99), quiet.Write.Percentile(0.99), 2);
-        table.Add("longest read meanwhile, ms", busy.Read.Percentile(1));
-        table.Add("longest put meanwhile, ms", busy.Write.Percentile(1));
+        table.Add($"{program}, all maintenance at once: seconds", Stopwatch.GetElapsedTime(started).TotalSeconds);
+        table.Compare($"{program}, a read meanwhile: p99 ms, beside a quiet server", busy.Read.Percentile(0.99), quiet.Read.Percentile(0.99), 5);
+        table.Compare($"{program}, a put meanwhile: p99 ms, beside a quiet server", busy.Write.Percentile(0.99), quiet.Write.Percentile(0.99), 5);
+        table.Add($"{program}, longest read meanwhile, ms", busy.Read.Percentile(1));
+        table.Add($"{program}, longest put meanwhile, ms", busy.Write.Percentile(1));
 
         async Task TellAsync(string name, Task task)
         {
