@@ -127,7 +127,7 @@ internal sealed class LeaderCalls(RaftLoop raft, ClusterMembership membership, T
     {
         long started = clock.GetTimestamp();
 
-        // A change of threads would add a fifth to the cost of a forwarded renewal.
+        // Forwarded renewals are too frequent for a change of threads.
         while (!await attempt.WaitAtMostAsync(NextLook(started), clock, isInline: true))
         {
             if (clock.GetElapsedTime(started) >= LongestTurn)

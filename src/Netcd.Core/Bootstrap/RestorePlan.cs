@@ -10,6 +10,12 @@ namespace Netcd.Core.Bootstrap;
 /// <param name="Warnings">Sentences for the operator.</param>
 internal sealed record RestorePlan(ulong Bump, bool FollowsClock, string TokenSuffix, string[] Warnings)
 {
+    // Nothing in a stopped member's files shows what happened after they were copied.
+    private const string OldCopies =
+        "If these directories are old copies, or a cluster has already continued from them, clients have seen later "
+        + "revisions. In that case, delete the new data directory, and restore the most up-to-date one with "
+        + "`etcdutl snapshot restore DIR/member/snap/db --skip-hash-check`, which raises the revision.";
+
     /// <summary>Makes the plan.</summary>
     /// <param name="facts">What the source has found.</param>
     /// <param name="requested">The bump that the operator has asked for, if any.</param>
@@ -29,7 +35,8 @@ internal sealed record RestorePlan(ulong Bump, bool FollowsClock, string TokenSu
                     + "again. Restore all members in the same way. --bump-revision=0 keeps both."
             : bump == 0 ? "The revisions and the history were kept."
             : null,
-            followsClock || facts.IsComplete ? null
+            followsClock || (facts.IsComplete && requested is not null) ? null
+            : facts.IsComplete ? OldCopies
             : missing > 0 && bump <= missing ? Reuse($"the cluster had already reached revision {facts.UsedRevision}")
             : facts.UsedRevision == 0 && bump == 0 ? Reuse("clients may have seen later revisions")
             : null,
