@@ -56,7 +56,10 @@ internal sealed class NewClusterCheck(
             .MembersAsync(_others, PeerSurvey.TimeoutFor(options.ElectionTimeout), cancellation);
         IsLate = !recorders.Contains(cluster.SelfId) && responses.Any(other =>
             AssumesPeers || (other is { Standing: not PeerStanding.Empty } && other.ClusterId == cluster.ClusterId));
-        return IsLate ? null
+
+        // A member that its running cluster has removed needs a replacement and not a restore, as it is told later.
+        var rule = new FirstStartRule(cluster.ClusterId, cluster.SelfId, cluster.Members);
+        return IsLate || responses.Any(rule.ProvesRemoval) ? null
             : $"refusing to bootstrap an empty cluster: {options.DataDirectory} has no data, but the backup location "
                 + "has keys. Check that the volume is mounted"
                 + (_others.IsEmpty ? "" : ", and start any members that still have their data first")

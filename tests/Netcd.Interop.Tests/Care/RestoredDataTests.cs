@@ -98,6 +98,29 @@ public sealed class RestoredDataTests : IDisposable
         Assert.Contains("refusing to bootstrap an empty cluster", refusal.Message);
     }
 
+    [ExtendedFact]
+    public async Task A_removed_member_beside_the_backup_of_its_running_cluster_is_not_told_to_restore_it()
+    {
+        await using ProcessCluster cluster = await ProcessCluster.StartAsync(new()
+        {
+            Kinds = [.. Enumerable.Repeat(NetcdServer.Tools, 3)],
+            Arguments = _ => ["--backup-to", _files["backup"], "--strict-reconfig-check=false"],
+        });
+        (EtcdProcess kept, ClusterMember lost) = (cluster.Members[0].Process, cluster.Members[2]);
+        Ctl(kept, "put", "key", "value");
+        await Poll.UntilAsync("the backup", ProcessCluster.Patience, async () =>
+            (await _http.GetStringAsync(lost.Process.ClientUrl + "/metrics")).Contains("\nnetcd_backup_revision 2"));
+        await lost.Process.TerminateAsync();
+        Ctl(kept, "member", "remove", $"{lost.Id:x}");
+        Ctl(cluster.Members[1].Process, "get", "key");
+        Directory.Delete(lost.Process.DataDirectory, recursive: true);
+
+        IOException refusal = await Assert.ThrowsAsync<IOException>(() => lost.Process.RestartAsync());
+
+        Assert.Contains("etcdctl member replace", refusal.Message);
+        Assert.DoesNotContain("etcdutl restore", refusal.Message);
+    }
+
     [ExtendedTheory]
     [InlineData(1)]
     [InlineData(2)]
