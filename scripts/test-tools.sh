@@ -131,6 +131,8 @@ install_test_tools() {
   install_npm_packages tests/Netcd.Interop.Tests/Failover/clients || return
   dotnet tool restore >/dev/null || return
   install_helm || return
+  install_conda_package kubernetes-client 1.34.3 kubectl || return
+  export KUBECTL=$test_tools/kubernetes-client-1.34.3/bin/kubectl
   go_with_client version >/dev/null || return
   install_other_openssl || return
 

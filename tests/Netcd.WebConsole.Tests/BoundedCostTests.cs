@@ -64,7 +64,7 @@ public sealed class BoundedCostTests
         }
 
         // A search through the earlier fields for each field takes minutes.
-        Assert.True(await Soon.Async(Task.Run(() => new ProtoYaml().Write(message.ToArray(), null))));
+        Assert.True(await Soon.Async(Task.Run(() => new ProtoYaml(new()).Write(message.ToArray(), null))));
     }
 
     private sealed class StalledExchange : ConsoleExchange

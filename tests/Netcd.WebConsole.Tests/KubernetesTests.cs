@@ -65,6 +65,46 @@ public sealed class KubernetesTests
     }
 
     [Fact]
+    public void An_autoscaler_has_field_names()
+    {
+        byte[] spec = [.. Message((1, Message((1, [.. "Deployment"u8])))), .. Number(2, 0), .. Number(3, 5)];
+
+        Assert.EndsWith(
+            "spec:\n  scaleTargetRef:\n    kind: Deployment\n  minReplicas: 0\n  maxReplicas: 5\n",
+            KubernetesValue.Decode(Stored("autoscaling/v2", "HorizontalPodAutoscaler", Message((2, spec))))?.Text);
+    }
+
+    [Fact]
+    public void An_empty_string_is_kept_where_it_differs_from_an_unset_one()
+    {
+        byte[] claim = Message((2, Message((3, []), (5, []))));
+
+        Assert.EndsWith(
+            "spec:\n  storageClassName: \"\"\n",
+            KubernetesValue.Decode(Stored("v1", "PersistentVolumeClaim", claim))?.Text);
+    }
+
+    [Fact]
+    public void A_time_in_microseconds_always_has_six_digits()
+    {
+        byte[] lease = Message((2, Message((4, Number(1, 1_700_000_000)))));
+
+        Assert.EndsWith(
+            "renewTime: \"2023-11-14T22:13:20.000000Z\"\n",
+            KubernetesValue.Decode(Stored("coordination.k8s.io/v1", "Lease", lease))?.Text);
+    }
+
+    [Fact]
+    public void Managed_fields_are_a_map_and_are_left_out_of_a_diff()
+    {
+        byte[] entry = Message((7, Message((1, [.. """{"f:data":{".":{}}}"""u8]))));
+        byte[] stored = Stored("v1", "ConfigMap", Message((1, Message((17, entry)))));
+
+        Assert.EndsWith("- fieldsV1: {\"f:data\": {\".\": {}}}\n", KubernetesValue.Decode(stored)?.Text);
+        Assert.EndsWith("metadata: {}\n", KubernetesValue.Decode(stored, isForDiff: true)?.Text);
+    }
+
+    [Fact]
     public void The_data_of_a_Secret_is_masked_until_it_is_requested()
     {
         string masked = KubernetesValue.Decode(Secret())!.Text;

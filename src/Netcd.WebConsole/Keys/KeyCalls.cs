@@ -94,7 +94,7 @@ internal static class KeyCalls
 
         // The caller has sent the whole value, so hiding the data of a Secret would protect nothing.
         PutKeyRequest request = await exchange.ReadAsync(LongestDecode, PutKeyRequest.Of);
-        return KubernetesValue.Decode(request.Value, reveals: true)
+        return KubernetesValue.Decode(request.Value, reveals: true, isForDiff: true)
             ?? throw ConsoleException.Invalid("The value is not a Kubernetes object.", "Send it as base64 in value.");
     }
 

@@ -15,20 +15,20 @@ internal enum FieldForm
     /// <summary>Bytes, as base64.</summary>
     Bytes,
 
-    /// <summary>Seconds and nanoseconds.</summary>
+    /// <summary>A time in whole seconds.</summary>
     Time,
 
-    /// <summary>Pairs of texts.</summary>
-    Map,
+    /// <summary>A time in microseconds.</summary>
+    MicroTime,
 
-    /// <summary>Pairs of a text and bytes.</summary>
-    BytesMap,
+    /// <summary>A message that stands for its only string.</summary>
+    Quantity,
 
-    /// <summary>Pairs of a string and a quantity, such as resource limits.</summary>
-    QuantityMap,
+    /// <summary>A message that stands for its list of strings.</summary>
+    Strings,
 
-    /// <summary>A message that stands for its only string, such as a quantity.</summary>
-    Wrapped,
+    /// <summary>A message that stands for the JSON in its only field.</summary>
+    Json,
 
     /// <summary>A message that holds either a number or a string.</summary>
     IntOrString,
@@ -40,12 +40,29 @@ internal enum FieldForm
     Inline,
 }
 
+/// <summary>How many values a field has.</summary>
+internal enum FieldShape
+{
+    /// <summary>One value, which counts as unset if it is zero or empty.</summary>
+    OmittedIfZero,
+
+    /// <summary>One value. Zero has a meaning, as in <c>replicas: 0</c>.</summary>
+    Single,
+
+    /// <summary>A list of values.</summary>
+    List,
+
+    /// <summary>Pairs of a string and a value.</summary>
+    Map,
+}
+
 /// <summary>A field of a message.</summary>
 /// <param name="Name">Its name in JSON.</param>
-/// <param name="Form">How it is shown.</param>
+/// <param name="Form">How its values are shown.</param>
 /// <param name="Inner">The fields of a message.</param>
-/// <param name="IsList">Whether it may be there several times.</param>
-internal sealed record Field(string Name, FieldForm Form = FieldForm.Text, FieldTable? Inner = null, bool IsList = false);
+/// <param name="Shape">How many values it has.</param>
+internal sealed record Field(
+    string Name, FieldForm Form, FieldTable? Inner = null, FieldShape Shape = FieldShape.Single);
 
 /// <summary>Fields of a message by their numbers.</summary>
 internal sealed class FieldTable : Dictionary<int, Field>;

@@ -5,6 +5,9 @@ namespace Netcd.WebConsole.Values;
 /// <summary>The field names of Kubernetes objects, read from the embedded file kubernetes-fields.txt.</summary>
 internal static class KubernetesFields
 {
+    /// <summary>The field of the metadata that records which client set which field.</summary>
+    public const string ManagedFields = "managedFields";
+
     private static readonly Dictionary<string, FieldTable> Messages = Load();
 
     /// <summary>Returns the fields of a kind. For an unknown kind, only its metadata has names.</summary>
@@ -43,7 +46,7 @@ internal static class KubernetesFields
 
     private static Field Parse(string word, Func<string, FieldTable> named)
     {
-        string[] parts = word.TrimEnd('*').Split('=');
+        string[] parts = word.TrimEnd('*', '%', '!').Split('=');
         string type = parts is [_, var given] ? given : "";
         FieldForm form = type switch
         {
@@ -51,15 +54,20 @@ internal static class KubernetesFields
             "bool" => FieldForm.Flag,
             "bytes" => FieldForm.Bytes,
             "time" => FieldForm.Time,
-            "map" => FieldForm.Map,
-            "bytesMap" => FieldForm.BytesMap,
-            "quantityMap" => FieldForm.QuantityMap,
-            "wrapped" => FieldForm.Wrapped,
+            "microTime" => FieldForm.MicroTime,
+            "quantity" => FieldForm.Quantity,
+            "strings" => FieldForm.Strings,
+            "json" => FieldForm.Json,
             "intOrString" => FieldForm.IntOrString,
-            "?" => FieldForm.Message,
             _ => parts[0].Length == 0 ? FieldForm.Inline : FieldForm.Message,
         };
         FieldTable? inner = type.Length > 0 && char.IsAsciiLetterUpper(type[0]) ? named(type) : null;
-        return new Field(parts[0], form, inner, IsList: word.EndsWith('*'));
+        return new Field(parts[0], form, inner, word[^1] switch
+        {
+            '*' => FieldShape.List,
+            '%' => FieldShape.Map,
+            '!' => FieldShape.Single,
+            _ => FieldShape.OmittedIfZero,
+        });
     }
 }

@@ -11,7 +11,8 @@ internal static class KubernetesValue
     /// <summary>The object as YAML; null: the value is none.</summary>
     /// <param name="value">The stored value.</param>
     /// <param name="reveals">Whether to include the data of a Secret.</param>
-    public static DecodedValue? Decode(ReadOnlySpan<byte> value, bool reveals = false)
+    /// <param name="isForDiff">Whether to leave out <c>managedFields</c>, as <c>kubectl diff</c> does.</param>
+    public static DecodedValue? Decode(ReadOnlySpan<byte> value, bool reveals = false, bool isForDiff = false)
     {
         var envelope = new KubernetesEnvelope(value);
         ReadOnlySpan<byte> content = envelope.Content;
@@ -22,11 +23,14 @@ internal static class KubernetesValue
             return null;
         }
 
-        var yaml = new ProtoYaml { IsMasked = kind == "Secret" && !reveals };
-        yaml.Line("apiVersion", apiVersion);
-        yaml.Line("kind", kind);
-        return yaml.Write(content, KubernetesFields.Of(apiVersion, kind)) && !yaml.IsTooLong
-            ? new DecodedValue("kubernetes", apiVersion, kind, yaml.ToString()) { IsMasked = yaml.IsMasked }
+        var yaml = new YamlWriter();
+        yaml.BeginField("apiVersion", depth: 0);
+        yaml.WriteText(apiVersion, depth: 0);
+        yaml.BeginField("kind", depth: 0);
+        yaml.WriteText(kind, depth: 0);
+        var writer = new ProtoYaml(yaml) { IsMasked = kind == "Secret" && !reveals, HidesManagedFields = isForDiff };
+        return writer.Write(content, KubernetesFields.Of(apiVersion, kind)) && !yaml.IsTooLong
+            ? new DecodedValue("kubernetes", apiVersion, kind, yaml.ToString()) { IsMasked = writer.IsMasked }
             : null;
     }
 }

@@ -1,32 +1,19 @@
 using System.Globalization;
 using System.Text;
-using System.Text.RegularExpressions;
 using Netcd.Primitives.Protobuf;
 
 namespace Netcd.WebConsole.Values;
 
 /// <summary>Writes a protobuf message as YAML: fields by their names where these are known, else by their numbers.</summary>
-internal sealed partial class ProtoYaml
+internal sealed class ProtoYaml(YamlWriter yaml)
 {
     private const int Deepest = 40;
-
-    /// <summary>Indentation can make the text many times longer than the message.</summary>
-    private const int MaxLength = 16 << 20;
-
-    private readonly StringBuilder _text = new();
-    private bool _continuesLine;
 
     /// <summary>Whether to hide the values of the maps that can hold a Secret's data.</summary>
     public bool IsMasked { get; init; }
 
-    /// <summary>Whether the text became too long and is incomplete.</summary>
-    public bool IsTooLong => _text.Length > MaxLength;
-
-    /// <summary>The YAML.</summary>
-    public override string ToString() => _text.ToString();
-
-    /// <summary>Adds a line with a text.</summary>
-    public void Line(string name, string value) => _text.Append(name).Append(": ").Append(Scalar(value)).Append('\n');
+    /// <summary>Whether to leave out the <c>managedFields</c> of the object's metadata.</summary>
+    public bool HidesManagedFields { get; init; }
 
     /// <summary>Adds the fields of a message.</summary>
     /// <returns>False if the message is malformed. Nothing is written then.</returns>
@@ -83,27 +70,6 @@ internal sealed partial class ProtoYaml
     /// <summary>Returns the text that stands for a masked value.</summary>
     public static string Hidden(int length) => $"(hidden, {length} bytes)";
 
-    /// <summary>Writes the name of a field. Its value must follow.</summary>
-    public void BeginField(string name, int depth) => Indent(depth).Append(Scalar(name)).Append(':');
-
-    /// <summary>Writes the dash of an item in a list. Its value must follow.</summary>
-    public void BeginItem(int depth) => Indent(depth).Append('-');
-
-    /// <summary>Begins a value of several lines. In an item, the first of them follows the dash.</summary>
-    public void BeginBlock(bool isItem)
-    {
-        _text.Append(isItem ? ' ' : '\n');
-        _continuesLine = isItem;
-    }
-
-    /// <summary>Writes a value that is already YAML.</summary>
-    public void WriteLiteral(string value) => _text.Append(' ').Append(value).Append('\n');
-
-    private static string Scalar(string text) => Plain().IsMatch(text) && !Special().IsMatch(text) ? text : Quoted(text);
-
-    /// <summary>Every JSON string is one of YAML.</summary>
-    private static string Quoted(string text) => "\"" + System.Text.Json.JsonEncodedText.Encode(text, System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping) + "\"";
-
     private static string NumberOf(ReadOnlySpan<byte> value)
     {
         ReadOnlySpan<byte> rest = value;
@@ -123,14 +89,21 @@ internal sealed partial class ProtoYaml
         return System.Text.Unicode.Utf8.IsValid(value);
     }
 
-    private static string TimeOf(ReadOnlySpan<byte> value)
+    /// <summary>Kubernetes accepts a time with microseconds only if it has all six digits.</summary>
+    private static string TimeOf(ReadOnlySpan<byte> value, bool hasMicroseconds)
     {
         long seconds = (long)ProtoReader.NumberIn(value, 1);
-        long nanoseconds = (long)ProtoReader.NumberIn(value, 2);
+        ulong nanoseconds = ProtoReader.NumberIn(value, 2);
         return seconds is < -62135596800 or > 253402300799
             ? seconds.ToString(CultureInfo.InvariantCulture)
-            : DateTimeOffset.FromUnixTimeSeconds(seconds).AddTicks(nanoseconds / TimeSpan.NanosecondsPerTick).ToString(nanoseconds == 0 ? "yyyy-MM-ddTHH:mm:ssZ" : "yyyy-MM-ddTHH:mm:ss.ffffffZ", CultureInfo.InvariantCulture);
+            : DateTimeOffset.FromUnixTimeSeconds(seconds).ToString("s", CultureInfo.InvariantCulture)
+                + (hasMicroseconds ? $".{nanoseconds / 1000:D6}Z" : "Z");
     }
+
+    /// <summary>Kubernetes encodes most unset fields as zero or empty, and leaves them out of its own YAML.</summary>
+    private static bool IsUnset(ReadOnlySpan<byte> value, Field field, bool isNumber) =>
+        field is { Shape: FieldShape.OmittedIfZero, Form: not (FieldForm.Guessed or FieldForm.Message) }
+        && (isNumber ? value is [0] : value.IsEmpty);
 
     private void WriteField(ReadOnlySpan<byte> message, Field field, List<Range> parts, bool isNumber, int depth)
     {
@@ -140,32 +113,29 @@ internal sealed partial class ProtoYaml
             return;
         }
 
-        // Kubernetes encodes unset strings and times as empty values, and leaves them out of its own YAML.
-        if (field is { Form: FieldForm.Text or FieldForm.Time, IsList: false }
-            && parts is [var only] && message[only].IsEmpty)
+        if ((parts is [var only] && IsUnset(message[only], field, isNumber))
+            || (HidesManagedFields && depth == 1 && field.Name == KubernetesFields.ManagedFields))
         {
             return;
         }
 
-        BeginField(field.Name, depth);
-        if (field.Form is FieldForm.Map or FieldForm.BytesMap or FieldForm.QuantityMap)
+        yaml.BeginField(field.Name, depth);
+        if (field.Shape is not (FieldShape.List or FieldShape.Map) && parts.Count == 1)
         {
-            _text.Append('\n');
-            foreach (Range part in parts)
+            WriteValue(message[parts[0]], field, isNumber, depth, isItem: false);
+            return;
+        }
+
+        yaml.BeginBlock(isItem: false);
+        foreach (Range part in parts)
+        {
+            if (field.Shape == FieldShape.Map)
             {
                 WritePair(message[part], field, depth + 1);
             }
-        }
-        else if (!field.IsList && parts.Count == 1)
-        {
-            WriteValue(message[parts[0]], field, isNumber, depth, isItem: false);
-        }
-        else
-        {
-            _text.Append('\n');
-            foreach (Range part in parts)
+            else
             {
-                BeginItem(depth);
+                yaml.BeginItem(depth);
                 WriteValue(message[part], field, isNumber, depth, isItem: true);
             }
         }
@@ -173,113 +143,98 @@ internal sealed partial class ProtoYaml
 
     private void WritePair(ReadOnlySpan<byte> pair, Field map, int depth)
     {
-        string key = "";
-        ReadOnlySpan<byte> value = default;
-        var reader = new ProtoReader(pair);
-        while (reader.Next())
-        {
-            if (reader.Field == 1)
-            {
-                key = Encoding.UTF8.GetString(reader.Bytes());
-            }
-            else
-            {
-                value = reader.Bytes();
-            }
-        }
-
-        BeginField(key, depth);
+        ReadOnlySpan<byte> value = ProtoReader.BytesIn(pair, 2);
+        yaml.BeginField(TextIn(pair, 1), depth);
 
         // Annotations count too, because kubectl apply copies the whole Secret into one.
-        string text = IsMasked && map.Name != "labels" ? Hidden(value.Length)
-            : map.Form == FieldForm.BytesMap ? Convert.ToBase64String(value)
-            : map.Form == FieldForm.QuantityMap ? TextIn(value, 1)
-            : Encoding.UTF8.GetString(value);
-        WriteText(text, depth);
+        if (IsMasked && map.Name != "labels")
+        {
+            yaml.WriteText(Hidden(value.Length), depth);
+        }
+        else
+        {
+            WriteValue(value, map, isNumber: false, depth, isItem: false);
+        }
     }
 
     private void WriteValue(ReadOnlySpan<byte> value, Field field, bool isNumber, int depth, bool isItem)
     {
-        if (isNumber)
+        switch (field.Form)
         {
-            string number = NumberOf(value);
-            _text.Append(' ').Append(field.Form == FieldForm.Flag ? (number == "0" ? "false" : "true") : number).Append('\n');
+            case FieldForm.Flag when isNumber:
+                yaml.WriteLiteral(NumberOf(value) == "0" ? "false" : "true");
+                break;
+            case var _ when isNumber:
+                yaml.WriteLiteral(NumberOf(value));
+                break;
+            case FieldForm.Time or FieldForm.MicroTime or FieldForm.Json when value.IsEmpty:
+                yaml.WriteLiteral("null");
+                break;
+            case FieldForm.Time or FieldForm.MicroTime:
+                yaml.WriteText(TimeOf(value, field.Form == FieldForm.MicroTime), depth);
+                break;
+            case FieldForm.IntOrString when ProtoReader.NumberIn(value, 1) == 0:
+                yaml.WriteLiteral(((long)ProtoReader.NumberIn(value, 2)).ToString(CultureInfo.InvariantCulture));
+                break;
+            case FieldForm.Quantity or FieldForm.IntOrString:
+                yaml.WriteText(TextIn(value, field.Form == FieldForm.Quantity ? 1 : 3), depth);
+                break;
+            case FieldForm.Strings:
+                WriteStrings(value, depth);
+                break;
+            case FieldForm.Json:
+                ReadOnlySpan<byte> json = ProtoReader.BytesIn(value, 1);
+                if (!new JsonYaml(yaml).TryWrite(json.ToArray(), field.Name, depth, isItem))
+                {
+                    WriteUnreadable(json, depth);
+                }
+
+                break;
+            case FieldForm.Message:
+            case FieldForm.Guessed when !IsText(value) || value is [(byte)'\n', _, ..]:
+                WriteMessage(value, field, depth, isItem);
+                break;
+            default:
+                bool isBytes = field.Form == FieldForm.Bytes;
+                yaml.WriteText(isBytes ? Convert.ToBase64String(value) : Encoding.UTF8.GetString(value), depth);
+                break;
         }
-        else if (field.Form == FieldForm.Time)
+    }
+
+    private void WriteStrings(ReadOnlySpan<byte> message, int depth)
+    {
+        int start = yaml.BeginBlock(isItem: false);
+        for (var reader = new ProtoReader(message); reader.Next();)
         {
-            _text.Append(" \"").Append(TimeOf(value)).Append("\"\n");
+            yaml.BeginItem(depth);
+            yaml.WriteText(Encoding.UTF8.GetString(reader.Bytes()), depth);
         }
-        else if (field.Form == FieldForm.IntOrString && ProtoReader.NumberIn(value, 1) == 0)
+
+        if (yaml.CancelEmptyBlock(start))
         {
-            _text.Append(' ').Append((long)ProtoReader.NumberIn(value, 2)).Append('\n');
-        }
-        else if (field.Form is FieldForm.Wrapped or FieldForm.IntOrString)
-        {
-            WriteText(TextIn(value, field.Form == FieldForm.Wrapped ? 1 : 3), depth);
-        }
-        else if (field.Form == FieldForm.Message || (field.Form == FieldForm.Guessed && (!IsText(value) || value is [(byte)'\n', _, ..])))
-        {
-            WriteMessage(value, field, depth, isItem);
-        }
-        else
-        {
-            WriteText(field.Form == FieldForm.Bytes ? Convert.ToBase64String(value) : Encoding.UTF8.GetString(value), depth);
+            yaml.WriteLiteral("[]");
         }
     }
 
     private void WriteMessage(ReadOnlySpan<byte> value, Field field, int depth, bool isItem)
     {
-        if (value.IsEmpty)
+        int start = yaml.BeginBlock(isItem);
+        bool isValid = Write(value, field.Inner, depth + 1);
+        if (!yaml.CancelEmptyBlock(start))
         {
-            _text.Append(" {}\n");
             return;
         }
 
-        BeginBlock(isItem);
-        int start = _text.Length;
-        if (!Write(value, field.Inner, depth + 1))
+        if (isValid)
         {
-            _text.Length--;
-            _continuesLine = false;
-            WriteText(IsText(value) ? Encoding.UTF8.GetString(value) : "base64:" + Convert.ToBase64String(value), depth);
-        }
-        else if (_text.Length == start)
-        {
-            _text.Length--;
-            _continuesLine = false;
-            _text.Append(" {}\n");
-        }
-    }
-
-    /// <summary>Writes a string as a value.</summary>
-    public void WriteText(string text, int depth)
-    {
-        // Files in configuration maps are read line by line.
-        if (text.Contains('\n', StringComparison.Ordinal) && !text.Contains('\r', StringComparison.Ordinal) && !text.StartsWith(' ') && !text.StartsWith('\n') && IsText(Encoding.UTF8.GetBytes(text)))
-        {
-            _text.Append(text.EndsWith('\n') ? (text.EndsWith("\n\n", StringComparison.Ordinal) ? " |+\n" : " |\n") : " |-\n");
-            foreach (string line in (text.EndsWith('\n') ? text[..^1] : text).Split('\n'))
-            {
-                (line.Length == 0 ? _text : Indent(depth + 1)).Append(line).Append('\n');
-            }
+            yaml.WriteLiteral("{}");
         }
         else
         {
-            _text.Append(' ').Append(Scalar(text)).Append('\n');
+            WriteUnreadable(value, depth);
         }
     }
 
-    private StringBuilder Indent(int depth)
-    {
-        // Without indentation, the rest of a text that is too long grows only in proportion to the message.
-        int width = _continuesLine || IsTooLong ? 0 : depth * 2;
-        _continuesLine = false;
-        return _text.Append(' ', width);
-    }
-
-    [GeneratedRegex(@"^[A-Za-z_/][A-Za-z0-9_./@+-]*\z")]
-    private static partial Regex Plain();
-
-    [GeneratedRegex(@"^(true|false|yes|no|on|off|null|y|n)\z", RegexOptions.IgnoreCase)]
-    private static partial Regex Special();
+    private void WriteUnreadable(ReadOnlySpan<byte> value, int depth) => yaml.WriteText(
+        IsText(value) ? Encoding.UTF8.GetString(value) : "base64:" + Convert.ToBase64String(value), depth);
 }

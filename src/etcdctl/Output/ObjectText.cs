@@ -15,6 +15,11 @@ internal sealed class ObjectText(bool reveals)
     public static readonly Flag Decode = Flag.Switch("decode", "print Kubernetes objects as YAML");
     public static readonly Flag Reveal = Flag.Switch("reveal", "show the data of Kubernetes Secrets in YAML");
 
+    private bool _needsSeparator;
+
+    /// <summary>Whether objects follow each other without their keys, as the documents of one YAML stream.</summary>
+    private bool IsStream { get; init; }
+
     public static ObjectText Of(FlagValues flags) => new(flags.Bool(Reveal.Name));
 
     /// <summary>Returns the decoder of get, or null without <c>--decode</c>.</summary>
@@ -24,21 +29,12 @@ internal sealed class ObjectText(bool reveals)
         {
             (false, false, _) => null,
             (false, true, _) => throw CommandException.BadArguments("--reveal needs --decode"),
-            (true, _, OutputFormat.Simple) => Of(flags),
+            (true, var reveals, OutputFormat.Simple) => new(reveals) { IsStream = flags.Bool("print-value-only") },
             _ => throw CommandException.BadArguments("--decode is only for `--write-out=simple`"),
         };
 
-    /// <summary>Returns the printable lines of an object, or null if the value is no Kubernetes object.</summary>
-    public string[]? LinesOf(ByteString value)
-    {
-        ReadOnlySpan<byte> bytes = value.Span;
-        var envelope = new KubernetesEnvelope(bytes);
-        string? text = (KubernetesValue.Decode(bytes, reveals) ?? JsonYaml.Decode(value.Memory, reveals))?.Text
-            ?? (envelope.IsEncrypted ? $"(encrypted by Kubernetes, {bytes.Length} bytes)\n"
-                : envelope.IsProtobuf && !reveals ? $"(cannot be decoded, {bytes.Length} bytes; see --reveal)\n"
-                : null);
-        return text?[..^1].Split('\n').Select(TerminalText.Printable).ToArray();
-    }
+    /// <summary>Returns the lines of an object for a diff, or null if the value is no Kubernetes object.</summary>
+    public string[]? LinesOf(ByteString value) => TextOf(value, reveals, isForDiff: true)?.Split('\n');
 
     /// <summary>Returns the lines that show a change, or null unless each value is missing or an object.</summary>
     public IEnumerable<string>? Compare(ByteString? before, ByteString? after)
@@ -49,8 +45,9 @@ internal sealed class ObjectText(bool reveals)
             return null;
         }
 
-        string note = reveals || old is [_] ? "  (the stored values differ)" : "  (hidden data differs; see --reveal)";
-        return before == after ? [] : LineDiff.Of(old, now).DefaultIfEmpty(note);
+        return before == after ? []
+            : LineDiff.Of(old, now).ToList() is [_, ..] lines ? lines
+            : [NoteOn(before!, after!)];
     }
 
     /// <summary>Replaces the objects in a response with their YAML.</summary>
@@ -58,10 +55,30 @@ internal sealed class ObjectText(bool reveals)
     {
         foreach (Protocol.Mvcc.KeyValue pair in response.Kvs)
         {
-            pair.Value =
-                LinesOf(pair.Value) is { } lines ? ByteString.CopyFromUtf8(string.Join('\n', lines)) : pair.Value;
+            string? yaml = TextOf(pair.Value, reveals, isForDiff: false);
+            pair.Value = yaml is null ? pair.Value : ByteString.CopyFromUtf8(_needsSeparator ? "---\n" + yaml : yaml);
+            _needsSeparator = IsStream;
         }
 
         return response;
+    }
+
+    /// <summary>Explains why two different values have the same lines.</summary>
+    private static string NoteOn(ByteString before, ByteString after)
+    {
+        bool Differ(bool isForDiff) => TextOf(before, true, isForDiff) != TextOf(after, true, isForDiff);
+        return Differ(isForDiff: true) ? "  (hidden data differs; see --reveal)"
+            : Differ(isForDiff: false) ? "  (only managedFields differ)"
+            : "  (the stored values differ)";
+    }
+
+    private static string? TextOf(ByteString value, bool reveals, bool isForDiff)
+    {
+        var envelope = new KubernetesEnvelope(value.Span);
+        return (KubernetesValue.Decode(value.Span, reveals, isForDiff)
+                ?? JsonYaml.Decode(value.Memory, reveals, isForDiff))?.Text[..^1]
+            ?? (envelope.IsEncrypted ? $"(encrypted by Kubernetes, {value.Length} bytes)"
+                : envelope.IsProtobuf && !reveals ? $"(cannot be decoded, {value.Length} bytes; see --reveal)"
+                : null);
     }
 }
