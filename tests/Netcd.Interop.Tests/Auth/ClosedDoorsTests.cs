@@ -77,6 +77,27 @@ public sealed class ClosedDoorsTests
         }
     }
 
+    [ExtendedFact]
+    public async Task An_empty_range_end_means_only_the_key()
+    {
+        await using AuthServer server = await AuthServer.StartAsync(NetcdServer.Path);
+        async Task<byte[]> CallAsync(string method, byte[] request)
+        {
+            string? answer = await AnswerAsync(server, "alice", "KV/" + method, request);
+            return Convert.FromHexString(answer!);
+        }
+
+        // An encoder leaves an empty field out, so the requests are written by hand. The key secret follows own.
+        byte[] range = [0x0a, 3, .. "own"u8, 0x12, 0];
+        byte[] transaction = [0x12, 9, 0x0a, 7, .. range];
+        RangeResponse read = RangeResponse.Parser.ParseFrom(await CallAsync("Range", range));
+        TxnResponse nested = TxnResponse.Parser.ParseFrom(await CallAsync("Txn", transaction));
+        var deleted = DeleteRangeResponse.Parser.ParseFrom(await CallAsync("DeleteRange", range));
+
+        Assert.Equal((1, 1, 1), (read.Count, nested.Responses[0].ResponseRange.Count, deleted.Deleted));
+        Assert.Equal("own", Assert.Single(read.Kvs).Key.ToStringUtf8());
+    }
+
     /// <summary>
     /// One that says something, when there is one; and an empty one. As in etcd, an empty watch request gets no
     /// response, and an empty transaction needs no user.

@@ -50,6 +50,26 @@ public sealed class TlsMatrixTests : IDisposable
     }
 
     [ExtendedFact]
+    public async Task A_JSON_call_without_Accept_does_not_run_as_the_user_in_the_servers_certificate()
+    {
+        _authority.Issue("root", "root", address: IPAddress.Loopback);
+        await using TlsServer server = await TlsServer.StartAsync(
+            NetcdServer.With(RealEtcd.V35),
+            _authority,
+            "--cert-file=" + _authority.CertFile("root"),
+            "--key-file=" + _authority.KeyFile("root"));
+
+        foreach (string protocol in (string[])["--http1.1", "--http2"])
+        {
+            string answer = server.Curl(
+                _authority, "nameless", "/v3/kv/range", """{"key":"c2VjcmV0"}""", protocol, "-H", "Accept:");
+            Assert.Contains("user name is empty", answer, StringComparison.Ordinal);
+        }
+
+        Assert.Equal("secret\n1\n", server.Ctl(_authority, "root", "get secret").StdoutText);
+    }
+
+    [ExtendedFact]
     public async Task A_revoked_certificate_is_refused_on_every_listener()
     {
         string http = $"https://127.0.0.1:{FreePorts.Take(1)[0]}";

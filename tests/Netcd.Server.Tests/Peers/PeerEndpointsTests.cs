@@ -34,7 +34,7 @@ public class PeerEndpointsTests
     [InlineData("GET /v2/keys", 404, "404 page not found", "")]
     [InlineData("GET /raft/stream/", 404, "invalid path", "")]
     [InlineData("GET /raft/stream/other/2", 404, "invalid path", "X-Etcd-Cluster-Id: 8281d3a87b769e77")]
-    [InlineData("GET /raft/stream/msgapp/xyz", 404, "invalid from", "X-Server-Version: 3.5.36")]
+    [InlineData("GET /raft/stream/msgapp/xyz", 404, "invalid from", "X-Server-Version: 3.5.37")]
     [InlineData("GET /raft/stream/msgapp/11112222333344445", 404, "invalid from", "")]
     [InlineData("GET /raft/stream/msgapp/2", 404, "error sender not found", "")]
     [InlineData("GET /raft/stream/msgapp/dead", 410, "removed member", "")]
@@ -119,7 +119,7 @@ public class PeerEndpointsTests
         Assert.Contains("X-Etcd-Cluster-Id: 8281d3a87b769e77\r\n", members, StringComparison.Ordinal);
         Assert.Contains("Content-Type: application/json\r\n", members, StringComparison.Ordinal);
         Assert.EndsWith("[{\"id\":1,\"peerURLs\":[\"http://a:1\"],\"name\":\"a\",\"clientURLs\":[\"http://a:2\"]},{\"id\":2,\"peerURLs\":[\"http://b:1\"]}]\n", members, StringComparison.Ordinal);
-        Assert.EndsWith("{\"etcdserver\":\"3.5.36\",\"etcdcluster\":\"3.5.0\"}", await GetAsync(node, "/version"), StringComparison.Ordinal);
+        Assert.EndsWith("{\"etcdserver\":\"3.5.37\",\"etcdcluster\":\"3.5.0\"}", await GetAsync(node, "/version"), StringComparison.Ordinal);
         string probe = await GetAsync(node, "/raft/probing");
         Assert.Matches("\\{\"OK\":true,\"Now\":\"\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(\\.\\d+)?Z\"\\}\n$", probe);
     }
@@ -174,7 +174,7 @@ public class PeerEndpointsTests
         PeerResult<PeerMembers> members = await node.Calls.GetMembersAsync(node.Url, limit, default);
         Assert.Equal(PeerNode.Cluster, members.Value!.ClusterId);
         Assert.Equal(node.Member.Membership.Members.AsEnumerable(), members.Value.Members);
-        Assert.Equal(new PeerVersions("3.5.36", "3.5.0"), (await node.Calls.GetVersionsAsync(node.Url, limit, default)).Value);
+        Assert.Equal(new PeerVersions("3.5.37", "3.5.0"), (await node.Calls.GetVersionsAsync(node.Url, limit, default)).Value);
 
         Assert.Equal(new PeerHash(1084519789, -1, 1), (await node.Calls.GetHashKvAsync(node.Url, PeerNode.Cluster, 7, limit, default)).Value);
         Assert.Equal(EtcdError.ClusterIdMismatch, (await node.Calls.GetHashKvAsync(node.Url, 1, 7, limit, default)).Error);

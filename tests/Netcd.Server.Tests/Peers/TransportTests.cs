@@ -106,7 +106,7 @@ public class TransportTests
         // The first reader comes again and ends the second.
         string answer = await Soon.Async(second);
         Assert.StartsWith("HTTP/1.1 200 OK\r\n", answer, StringComparison.Ordinal);
-        Assert.Contains("X-Server-Version: 3.5.36\r\n", answer, StringComparison.Ordinal);
+        Assert.Contains("X-Server-Version: 3.5.37\r\n", answer, StringComparison.Ordinal);
         Assert.Contains("X-Etcd-Cluster-Id: 8281d3a87b769e77\r\n", answer, StringComparison.Ordinal);
         Assert.Contains("Transfer-Encoding: chunked\r\n", answer, StringComparison.Ordinal);
         await Soon.TrueAsync(() => left.Log.Has("closed TCP streaming connection with remote peer"), left.Log.ToString);

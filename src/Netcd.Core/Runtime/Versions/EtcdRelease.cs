@@ -10,13 +10,13 @@ public sealed class EtcdRelease
     /// etcd 3.5, the last version with the v2 API. Members of etcd 3.4 and 3.5 can take over its data without a
     /// downgrade.
     /// </summary>
-    public static readonly EtcdRelease V35 = new(new EtcdVersion(3, 5, 36, ""));
+    public static readonly EtcdRelease V35 = new(new EtcdVersion(3, 5, 37, ""));
 
     /// <summary>etcd 3.6, which reads the membership from the database and stores a storage version there.</summary>
-    public static readonly EtcdRelease V36 = new(new EtcdVersion(3, 6, 17, ""));
+    public static readonly EtcdRelease V36 = new(new EtcdVersion(3, 6, 18, ""));
 
     /// <summary>etcd 3.7, which accepts only log entries in the format of 3.6 and later.</summary>
-    public static readonly EtcdRelease V37 = new(new EtcdVersion(3, 7, 4, ""));
+    public static readonly EtcdRelease V37 = new(new EtcdVersion(3, 7, 5, ""));
 
     /// <summary>The version that a new cluster emulates by default.</summary>
     public static readonly EtcdRelease Newest = V37;

@@ -25,7 +25,7 @@ internal sealed class ScriptedMember(ulong memberId, ulong clusterId) : IPeerHan
 
     public MembershipView Membership { get; set; } = MembershipView.Empty;
 
-    public PeerVersions Versions { get; set; } = new("3.5.36", "3.5.0");
+    public PeerVersions Versions { get; set; } = new("3.5.37", "3.5.0");
 
     public Func<Message, PeerReceipt>? OnReceive { get; set; }
 
