@@ -43,12 +43,12 @@ public sealed class CommandToolTests
     }
 
     [Fact]
-    public async Task An_unknown_flag_is_answered_with_help_and_what_may_be_meant()
+    public async Task An_unknown_flag_is_answered_with_a_suggestion_instead_of_the_help()
     {
         Assert.Equal(1, await RunAsync("get", "--nam=x"));
-        Assert.Contains("Did you mean --name?", _errors[0], StringComparison.Ordinal);
-        Assert.Equal("\nError: unknown flag: --nam\n", _errors[1]);
-        Assert.StartsWith("NAME:\n\tget - Reads\n", Assert.Single(_output), StringComparison.Ordinal);
+        const string Error = "Error: unknown flag: --nam\n";
+        Assert.Equal([$"{Error}Did you mean --name?\nRun 'tool get --help' for usage.\n{Error}"], _errors);
+        Assert.Empty(_output);
     }
 
     [Fact]

@@ -142,18 +142,8 @@ internal sealed class CommandTool<TContext>
 
     private int Refuse(string problem, CommandPath<TContext> path)
     {
-        (string hint, string advice) = ("", "");
-        if (problem.StartsWith("unknown flag: --", StringComparison.Ordinal))
-        {
-            string name = problem["unknown flag: --".Length..];
-            string[] near = [.. path.OwnFlags.Concat(path.InheritedFlags).Select(static f => f.Name).Where(known => Suggestions.Distance(name, known) <= 2)];
-            advice = path.Command.Hint("--" + name) is { } text ? text + "\n" : "";
-            hint = near.Length == 0 || advice.Length > 0 ? "" : $"Did you mean --{string.Join(" or --", near)}?\n";
-        }
-
-        _error($"Error: {problem}\n{hint}");
-        _explain(HelpText.For(_info, path));
-        _error($"\n{advice}{RemedyLine(problem)}Error: {problem}\n");
+        string command = string.Join(' ', path.Chain.Select(static c => c.Name));
+        _error(FlagMistake.Describe(problem, command, path.OwnFlags.Concat(path.InheritedFlags), path.Command.Hint));
         return path.Command.ErrorCode;
     }
 }

@@ -68,7 +68,8 @@ internal sealed class CheckCommand(
         }
         else if (report.Errors == 0)
         {
-            string text = Encoding.UTF8.GetString(refusal.ToArray()).Replace(HelpText.Usage, "").Trim();
+            string text = Encoding.UTF8.GetString(refusal.ToArray())
+                .Replace(HelpText.Usage, "").Replace(HelpText.Pointer, "").Trim();
             report.Add(FindingKind.Error, text == "" ? "these flags start no server" : text.ReplaceLineEndings("; "));
         }
 

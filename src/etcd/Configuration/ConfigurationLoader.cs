@@ -40,7 +40,7 @@ internal sealed class ConfigurationLoader(
         Flags.CommandLine line = Flags.CommandLine.Parse(arguments, settings);
         if (line.Error.Length > 0 || line.WantsHelp)
         {
-            streams.WriteError((line.WantsHelp ? "" : line.Error + "\n") + HelpText.Usage);
+            streams.WriteError(line.WantsHelp ? HelpText.Usage : $"{line.Error}\n{HelpText.Pointer}");
             exitCode = line.WantsHelp ? streams.Print(HelpText.Flags()) : 2;
             return null;
         }

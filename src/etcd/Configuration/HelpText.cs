@@ -6,6 +6,9 @@ namespace Netcd.Etcd.Configuration;
 /// <summary>What -h prints: forms of the command on standard error, all flags on standard output.</summary>
 internal static class HelpText
 {
+    /// <summary>Follows an error in the command line instead of the whole help.</summary>
+    public const string Pointer = "Run 'etcd --help' for usage.\n";
+
     /// <summary>Forms of the command.</summary>
     public const string Usage =
         """

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
+using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.Etcd.Configuration;
 using Netcd.Server.Logging;
@@ -48,7 +49,8 @@ internal sealed partial class InitCommand(StandardStreams streams)
         var words = new List<string>();
         if (FlagParser.Parse([.. arguments.Skip(1)], values, words) is { Length: > 0 } problem)
         {
-            return Refuse(problem);
+            streams.WriteError(FlagMistake.Describe(problem, "etcd init", Flags));
+            return 1;
         }
 
         if (values.Bool(FlagParser.Help))

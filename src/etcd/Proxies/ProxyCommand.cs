@@ -45,19 +45,18 @@ internal sealed class ProxyCommand(StandardStreams streams, IReadOnlyDictionary<
         }
 
         IReadOnlyList<ProxyFlag> flags = isGateway ? GatewayFlags.All : GrpcProxyFlags.All;
-        string usage = ProxyHelp.UsageOfStart(group, flags);
         var values = new FlagValues([.. flags.Select(static f => f.Flag), Flag.Switch(FlagParser.Help, "help for start", 'h')]);
         var surplus = new List<string>();
         string[] words = [.. arguments.Take(start).Skip(1), .. arguments.Skip(start + 1)];
         if (FlagParser.Parse(words, values, surplus) is { Length: > 0 } problem)
         {
-            streams.WriteError($"Error: {problem}\n{usage}\n{problem}");
+            streams.WriteError(FlagMistake.Describe(problem, $"etcd {group} start", values.Flags));
             return Task.FromResult(1);
         }
 
         if (values.Bool(FlagParser.Help))
         {
-            return Task.FromResult(streams.Print($"{startSummary}\n\n{usage}"));
+            return Task.FromResult(streams.Print($"{startSummary}\n\n{ProxyHelp.UsageOfStart(group, flags)}"));
         }
 
         try

@@ -26,14 +26,14 @@ public sealed class CommandLineTests
     [InlineData("--initial-cluster-state=old", "invalid value \"old\" for flag -initial-cluster-state: invalid value")]
     [InlineData("--cors=x:y", "invalid value \"x:y\" for flag -cors: URL scheme must be http, https, unix, or unixs: x:y")]
     [InlineData("--v2-deprecation=x", "invalid value \"x\" for flag -v2-deprecation: invalid value \"x\"")]
-    public void A_malformed_line_ends_with_status_2_and_the_usage(string argument, string message)
+    public void A_malformed_line_ends_with_status_2_and_points_to_the_help(string argument, string message)
     {
         var start = Start.With(argument);
 
         Assert.Null(start.Loaded);
         Assert.Equal(2, start.ExitCode);
         Assert.StartsWith(message + "\n", start.Error);
-        Assert.Contains("\nUsage:\n", start.Error);
+        Assert.EndsWith("\nRun 'etcd --help' for usage.\n", start.Error);
         Assert.Empty(start.Output);
     }
 

@@ -41,6 +41,10 @@ internal static class ToolOutcome
     {
         int name = stdout.IndexOf("NAME:\n\t", StringComparison.Ordinal);
         int dash = name < 0 ? -1 : stdout.IndexOf(" - ", name, StringComparison.Ordinal);
-        return dash < 0 ? stdout : stdout[..dash] + " <HELP>";
+
+        // etcd's tools print their help after a wrong flag, and ours do not.
+        return dash < 0 ? stdout
+            : stdout.StartsWith("exit 0", StringComparison.Ordinal) ? stdout[..dash] + " <HELP>"
+            : stdout[..name];
     }
 }

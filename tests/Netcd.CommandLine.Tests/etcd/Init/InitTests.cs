@@ -190,6 +190,7 @@ public sealed class InitTests : IDisposable
     [InlineData("--days 0", "--days must be between 1 and 36500")]
     [InlineData("--config-dir etc", "must begin with /")]
     [InlineData("--size 3", "unknown flag: --size")]
+    [InlineData("--usr app", "Did you mean --user")]
     public void Mistakes_name_the_remedy_and_write_nothing(string arguments, string remedy)
     {
         Assert.Contains(remedy, Run(arguments.Split(' '), expected: 1));
