@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Fuzzes netcd's parsers with AFL++ (apt install afl++), all named targets at the same time. Exits with status 1 if it
-# finds a crash, a hang or excessive allocation, and with status 2 if it cannot run. See docs/internals/fuzzing.md.
+# finds a crash, a hang or excessive allocation, and with status 2 if it cannot run. See tools/Netcd.Fuzz/README.md.
 #
 #   scripts/fuzz.sh                       fuzz every target for 15 minutes
 #   MINUTES=60 scripts/fuzz.sh wal bolt   fuzz two targets for an hour

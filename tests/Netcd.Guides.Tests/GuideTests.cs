@@ -14,8 +14,7 @@ public sealed class GuideTests
     /// <summary>Guides without commands that can run here. Netcd.Release.Tests runs those of install.md.</summary>
     private static readonly string[] NotRunHere =
     [
-        "docs/guides/production.md", "docs/guides/security.md", "docs/guides/zones.md", "docs/guides/clients.md",
-        "docs/guides/kubernetes.md", "docs/guides/install.md",
+        "docs/guides/production.md", "docs/guides/clients.md", "docs/guides/kubernetes.md", "docs/guides/install.md",
     ];
 
     private static readonly string[] WithRealEtcd = ["docs/guides/moving.md", "docs/guides/upgrade.md"];

@@ -5,7 +5,7 @@ namespace Netcd.Tidy.Tests;
 /// <summary>Keeps the list of checks for the guarantees true.</summary>
 public sealed partial class GuaranteeTests
 {
-    private static readonly string Checks = Read("docs/internals/guarantee-checks.md");
+    private static readonly string Checks = Read("tests/guarantee-checks.md");
 
     [Fact]
     public void Every_listed_test_exists()

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds and runs the load tool. Pass --help for its options. docs/internals/workloads.md describes it.
+# Builds and runs the load tool. Pass --help for its options. README.md beside this script describes it.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 source "$root/scripts/test-tools.sh"

@@ -88,8 +88,8 @@ internal static class BackupSelection
         if (all.IsOutvoted(chosen.Timeline))
         {
             warn(
-                $"Warning: a majority has contradicted the member that recorded timeline {chosen.Timeline.Name}, so "
-                + "its last changes are not those of the cluster.");
+                $"Warning: timeline {chosen.Timeline.Name} is from a member whose keys differed from the majority's, "
+                + "so its last changes are not those of the cluster.");
         }
 
         Comparison comparison = all.ComparisonIn(archive);
@@ -99,8 +99,8 @@ internal static class BackupSelection
         {
             warn(
                 $"Warning: using timeline {chosen.Timeline.Name}. The location has other data up to revision "
-                + $"{other.Revision}, from {BackupTime.Show(other.End)}, which that timeline is not proven to contain. "
-                + (other.IsOutvoted ? "A majority has contradicted the member that recorded it. " : "")
+                + $"{other.Revision}, from {BackupTime.Show(other.End)}, which that timeline may lack. "
+                + (other.IsOutvoted ? "That data is from a member whose keys differed from the majority's. " : "")
                 + $"To use that data, add --timeline {other.Id.Name}.");
         }
 

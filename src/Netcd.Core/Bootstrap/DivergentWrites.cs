@@ -72,7 +72,7 @@ internal sealed class DivergentWrites(IDisk disk, ILog log)
         });
         return records.Count > 0
             && CompactionMeta.Read(majority, CompactionMeta.Scheduled) > StoredRevisions.Newest(own)
-                ? throw new InvalidDataException("the other members have compacted the history since the verdict")
+                ? throw new InvalidDataException("the other members have compacted the history of the difference")
                 : records.Values;
     }
 

@@ -116,10 +116,10 @@ internal static class BackupRisks
                 Severity.Warning,
                 $"{Amounts.Count(kept.Length, "backup timeline")} with "
                 + $"{Amounts.OfBytes(kept.Sum(static it => it.Bytes))} will never expire",
-                $"The current backup is not proven to contain {Amounts.List([.. named, .. rest])}. This follows a "
-                + "split, a rollback, a restore, or a compaction while nothing recorded. They may have the only copy "
-                + "of some writes, and a restore asks or warns about them. If you do not need those writes, remove "
-                + "each timeline with `etcdutl backup delete`.",
+                $"The current backup may lack writes that are in {Amounts.List([.. named, .. rest])}, so they are "
+                + "kept, and a restore asks or warns about them. This happens after a split, a rollback or a restore, "
+                + "or if history was compacted while no backup ran. If you do not need those writes, remove each "
+                + "timeline with `etcdutl backup delete`.",
                 "etcdutl backup list LOCATION");
         }
     }

@@ -101,8 +101,8 @@ internal static class DivergenceRisks
         string advice = export is null
             ? "compares it with the cluster as it is now, so it also lists the keys that were changed or deleted on "
                 + "purpose since. Bring back only keys that you miss, each with `etcdctl import --only=KEY kept.jsonl`."
-            : "shows the keys that only this member had at the verdict. To bring back the missing ones, repeat the "
-                + "import without --dry-run and --overwrite.";
+            : "shows the keys that only this member had when the difference was found. To bring back the missing "
+                + "ones, repeat the import without --dry-run and --overwrite.";
         return new(
             Severity.Critical,
             $"{member.Name} keeps a database that had different keys",

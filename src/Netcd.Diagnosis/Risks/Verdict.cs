@@ -142,8 +142,8 @@ internal sealed record Verdict(string State, string Sentence, NextStep? Next)
         // A takeover waits for every member that it is not told about, including learners.
         string lost = string.Join(',', sample.Members.Where(static m => m.IsDown).Select(static m => m.Id));
         string price = sample.Voters.Count - sample.Up < sample.Quorum
-            ? "Every quorum included a remaining member. Make sure first that the missing members have not taken over "
-                + "themselves, because their later writes would be lost."
+            ? "The remaining members have every acknowledged write, unless the missing members have taken over "
+                + "themselves. Make sure first that they have not, because their later writes would be lost."
             : "This also needs --take-over-accept-loss, because writes that only the missing members have are lost. "
                 + "Make sure first that those members are stopped, and not only cut off.";
         return restart with

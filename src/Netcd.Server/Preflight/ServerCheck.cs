@@ -64,11 +64,11 @@ internal sealed class ServerCheck(EtcdOptions options, IDisk disk, TimeProvider 
         StartKind.Refuse => "the member would refuse to start",
         StartKind.SetAsideRemoved or StartKind.AbandonId =>
             "the member was removed, so it would move its data aside and join under a new ID",
-        StartKind.DiscardUnused => "the member would discard an unused first start, and begin again",
+        StartKind.DiscardUnused => "the member would discard the empty files of an unfinished start",
         StartKind.InstallDatabase => "the member would install the database that its repair has received, and restart",
         StartKind.SetAsideDamaged =>
             "the member would move its damaged data aside and rejoin, or refuse to start if no peer knows it",
-        StartKind.Rejoin => "the member has no data, and would ask a running cluster for a place, if it finds one",
+        StartKind.Rejoin => "the member has no data, and would ask to join a running cluster, if it finds one",
         StartKind.Bootstrap => "the member has no data, and would bootstrap a new, empty cluster",
         StartKind.ImportLegacy => "the member would import the data of etcd 0.x",
         StartKind.Join => "the member has no data, and would join an existing cluster",

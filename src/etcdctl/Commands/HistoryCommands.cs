@@ -127,8 +127,8 @@ internal static class HistoryCommands
         if (printer.Undated > 0)
         {
             yield return newest is null
-                ? "Only a netcd member that has run since a change knows its time. A backup has all times."
-                : "A change without a time comes from a full copy, and happened before that was taken.";
+                ? "Some times are unknown, because a member has restarted since or runs etcd. Try --backup."
+                : "Some times are unknown, because those changes were made while the backup was not recording.";
         }
 
         if (newest is not null)

@@ -82,8 +82,8 @@ internal sealed class MirrorLeftovers(
         _keys.TrimExcess();
         if (kept.Count > 0)
         {
-            warn($"Kept {kept.Count} of the destination's keys that the source lacks, because its history does not "
-                + "show that they are deleted copies: "
+            warn($"Kept {kept.Count} of the destination's keys that the source lacks, because they may have been "
+                + "written there directly: "
                 + string.Join(", ", kept.Take(MaxListedKeys).Select(static key => GoQuote.Quote(key.Span))));
         }
 

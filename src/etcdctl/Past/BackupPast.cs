@@ -15,7 +15,7 @@ internal sealed class BackupPast(ToolContext context, FlagValues flags, BackupAr
     public const string Hint = "To read a continuous backup instead, add --backup LOCATION";
 
     /// <summary>Says how exact the times are.</summary>
-    public const string Accuracy = "Times are those at which the changes were recorded, by the recorder's clock.";
+    public const string Accuracy = "Times show when the backup recorded each change.";
 
     private static readonly Flag Location =
         Flag.Text("backup", "read the continuous backup in this directory or in s3://BUCKET/PREFIX");

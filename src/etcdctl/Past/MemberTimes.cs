@@ -9,7 +9,8 @@ namespace Netcd.Etcdctl.Past;
 internal sealed class MemberTimes(EtcdClient client)
 {
     /// <summary>Says how exact the times are.</summary>
-    public const string Accuracy = "Times come from a member, and may be a second late, or more after 18 busy hours.";
+    public const string Accuracy =
+        "Times may be a second late, and old ones more. A continuous backup has more exact times.";
 
     private List<ulong>? _members;
 

@@ -42,7 +42,7 @@ internal sealed class ChainsAnswer(IReadOnlyList<Chain> chains, Dictionary<Timel
 
         if (kept.Length > 0)
         {
-            output.Line("The newest timeline is not proven to contain that data. `etcdutl backup delete` removes it.");
+            output.Line("The newest timeline may lack that data. To remove it anyway, use `etcdutl backup delete`.");
         }
     }
 

@@ -20,7 +20,7 @@ internal sealed class RecoveryAnswer(ClusterRecovery recovery) : Answer
         foreach (Survivor unused in recovery.Survivors.Where(static s => s.Problem.Length == 0 && !s.HasHistory))
         {
             output.Line(TerminalText.Printable(
-                $"{unused.Directory} holds no entry from a leader, so its member counts as missing."));
+                $"{unused.Directory} never received data from a leader, so its member counts as missing."));
         }
 
         Survivor best = recovery.Best;
@@ -55,8 +55,8 @@ internal sealed class RecoveryAnswer(ClusterRecovery recovery) : Answer
             + "quorum on their own. If you have another member's directory, pass it too.",
         { Doubts.Count: > 0 } => "Acknowledged writes may be lost, so keep the old directories.",
         { Missing.Count: > 0 } =>
-            "Every quorum included one of these members. Later writes may still exist if these directories are old "
-            + "copies, or if a missing member has continued alone after a takeover or --force-new-cluster.",
+            "These members have every acknowledged write, unless these directories are old copies, or a missing "
+            + "member has continued alone after a takeover or --force-new-cluster.",
         _ => "No acknowledged write is lost, unless these directories are old copies.",
     };
 }

@@ -75,7 +75,7 @@ public sealed class HealingTests
         var untouched = DirectoryDigest.Of(best);
         CommandResult recovered = OwnUtl.Run("recover", behind, best, "--data-dir", folder["new"]);
         Assert.True(recovered.ExitCode == 0, recovered.StderrText);
-        Assert.Contains($"The most up-to-date directory is {best}.\nEvery quorum included", recovered.StdoutText);
+        Assert.Contains($"The most up-to-date directory is {best}.\nThese members have every", recovered.StdoutText);
         Assert.DoesNotContain("--bump-revision", recovered.StderrText);
         Assert.Equal(untouched, DirectoryDigest.Of(best));
 

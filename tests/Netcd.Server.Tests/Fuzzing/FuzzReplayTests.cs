@@ -2,7 +2,7 @@ using Netcd.Fuzz;
 
 namespace Netcd.Server.Tests.Fuzzing;
 
-/// <summary>Replays the seeds and past findings of the fuzz targets. See docs/internals/fuzzing.md.</summary>
+/// <summary>Replays the seeds and past findings of the fuzz targets. See tools/Netcd.Fuzz/README.md.</summary>
 public sealed class FuzzReplayTests
 {
     private static readonly string Directory = Path.Combine(AppContext.BaseDirectory, "Fuzzing", "testdata");

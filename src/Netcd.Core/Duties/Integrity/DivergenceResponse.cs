@@ -113,8 +113,8 @@ internal sealed class DivergenceResponse(
 
         _deniedIndex = cause.Index;
         log.Error(
-            "this member differs again within a day of its repair, so it stays out; check its memory and its disk, and "
-            + "run `etcdctl doctor` for the next steps",
+            "this member's keys differ again within a day of its repair, so it serves no keys; check its memory and "
+            + "its disk, and run `etcdctl doctor` for the next steps",
             [("to-repair-it-again", $"delete {Limit.Path}, and restart the member")]);
         return false;
     }

@@ -41,7 +41,7 @@ internal sealed class InitialCheck(
         if (differing.Length > 0)
         {
             environment.Log.Warn(
-                "starting although other members have different hashes, because the evidence is not against this one",
+                "starting although other members have different hashes, because this one is not known to be wrong",
                 [LocalId, ("other-member-ids", string.Join(',', differing.Select(MemberIds.ToText)))]);
         }
         else if (hashes.Count == 1 && view.Members.Length > 1)

@@ -63,7 +63,7 @@ internal sealed class LostMemberReturn(MemberEnvironment environment, SelfRemova
         {
             LostDataVerdict.MarkRemoved(files.Markers, files.Wal.Metadata, others, options);
             throw new MemberRestartException(
-                RestartReason.RejoinAfterTakeover, "the other members have taken over, so this one joins them anew");
+                RestartReason.RejoinAfterTakeover, "the other members have taken over, so this one gets a new ID");
         }
 
         removal.OnReported(by);

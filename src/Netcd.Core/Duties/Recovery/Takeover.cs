@@ -220,8 +220,8 @@ internal sealed class Takeover
         {
             await Fence.RaiseAsync();
             Log.Warn(
-                "this member has durably left the old configuration, so the takeover can no longer be canceled by "
-                + "removing the flag",
+                "this member has stored the removal of the lost members, so the takeover can no longer be canceled "
+                + "by removing the flag",
                 [("lost-members", Describe(plan.Lost))]);
         }
         else if (isElected && round.AreAllFenced)
