@@ -20,4 +20,7 @@ internal enum BenchMode
 
     /// <summary>Measures latency during maintenance, and the time to add a member.</summary>
     Latency,
+
+    /// <summary>Measures the time from a snapshot or a backup to the first request.</summary>
+    Recovery,
 }

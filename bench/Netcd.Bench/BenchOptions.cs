@@ -37,9 +37,13 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
           --limits         instead of rows: netcd at its limits;
                            --rows chooses among redis, replication, ranges, crowds, pods, past,
                            undelete, proof, growth, restart, join and maintenance
+          --recovery       instead of rows: the time from a snapshot or a backup to the first request;
+                           --skip directory and --skip S3 leave out the backups
+          --inputs DIR     keeps the snapshot and the backup of --recovery there, for the next run
           --keys N         keys of --limits; default 10000000, which needs 45 GB
           --value-bytes N  size of their values; default 1024
-          --gigabytes N    largest database of --limits --rows pods, in GB; default 30
+          --gigabytes N    largest database of --limits --rows pods, in GB; default 30;
+                           also the size for --recovery, where the default is 1
 
         Unary load comes from h2load (Debian package nghttp2-client), that of the v2 API from wrk. Data directories are made under $TMPDIR; the full run needs 20 GB there.
 
@@ -47,6 +51,9 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
 
     /// <summary>Strings that exclude a row if its name contains one of them.</summary>
     public IReadOnlyList<string> Skipped { get; private init; } = [];
+
+    /// <summary>The directory that keeps the files to recover from, or null for a temporary one.</summary>
+    public string? Inputs { get; private init; }
 
     /// <summary>The scenarios whose rows can be selected.</summary>
     public IEnumerable<Scenario> Scenarios => HasInterfaces ? InterfaceScenarios.Of(Sizes) : AllScenarios.Of(Sizes);
@@ -65,7 +72,8 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
         {
             switch (arguments[i])
             {
-                case "--quick" or "--list" or "--failover" or "--care" or "--limits" or "--latency" or "--interfaces":
+                case "--quick" or "--list" or "--failover" or "--care" or "--limits" or "--latency" or "--interfaces"
+                    or "--recovery":
                     switches.Add(arguments[i]);
                     break;
                 case "--rows" when i + 1 < arguments.Length:
@@ -75,7 +83,7 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
                     skipped.Add(arguments[++i]);
                     break;
                 case "--real" or "--real-v2" or "--netcd" or "--rounds" or "--out" or "--keys" or "--value-bytes"
-                    or "--gigabytes" when i + 1 < arguments.Length:
+                    or "--gigabytes" or "--inputs" when i + 1 < arguments.Length:
                     values[arguments[i]] = arguments[++i];
                     break;
                 default:
@@ -88,8 +96,13 @@ internal sealed record BenchOptions(string Real, string RealV2, string Netcd, in
         Sizes sizes = isQuick ? Sizes.Quick : Sizes.Full;
         sizes = sizes with { LargeKeys = Number("--keys", sizes.LargeKeys), LargeValueBytes = Number("--value-bytes", sizes.LargeValueBytes) };
         sizes = sizes with { PodGigabytes = Number("--gigabytes", sizes.PodGigabytes) };
+        sizes = sizes with { RecoveryGigabytes = Number("--gigabytes", sizes.RecoveryGigabytes) };
         var options = new BenchOptions("", "", "", Number("--rounds", isQuick ? 1 : 5), sizes, rows, values.GetValueOrDefault("--out"), mode)
-        { Skipped = skipped, HasInterfaces = switches.Contains("--interfaces") };
+        {
+            Skipped = skipped,
+            HasInterfaces = switches.Contains("--interfaces"),
+            Inputs = values.GetValueOrDefault("--inputs"),
+        };
         if (mode == BenchMode.List)
         {
             return options;

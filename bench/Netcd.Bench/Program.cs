@@ -2,6 +2,7 @@ using System.Globalization;
 using Netcd.Bench;
 using Netcd.Bench.Latency;
 using Netcd.Bench.Limits;
+using Netcd.Bench.Recovery;
 
 CultureInfo.DefaultThreadCurrentCulture = CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
 try
@@ -20,6 +21,9 @@ try
             return 0;
         case BenchMode.Latency:
             await LatencyRun.RunAsync(options);
+            return 0;
+        case BenchMode.Recovery:
+            await new RecoveryRun(options).RunAsync(Console.Out);
             return 0;
         case BenchMode.List:
             options.Scenarios.SelectMany(static s => s.Rows).ToList()

@@ -93,6 +93,9 @@ internal sealed record Sizes
     /// <summary>The number of large pods in a whole list.</summary>
     public int ListedPods { get; private init; } = 10_000;
 
+    /// <summary>The size of the snapshot of <c>--recovery</c>.</summary>
+    public int RecoveryGigabytes { get; init; } = 1;
+
     /// <summary>The largest database of pods that <c>--limits</c> creates.</summary>
     public int PodGigabytes { get; init; } = 30;
 

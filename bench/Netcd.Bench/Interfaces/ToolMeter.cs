@@ -24,6 +24,13 @@ internal static class ToolMeter
         });
     }
 
+    /// <summary>Measures work that runs programs to their end, without a warm-up or the peak memory.</summary>
+    public static Task<Cost> RunOnceAsync(Func<Task> work) => MeasureAsync(1, async _ =>
+    {
+        await work();
+        return 0;
+    });
+
     /// <summary>Measures runs of a program that does not end. Each is killed when it has printed a marker.</summary>
     public static Task<Cost> RunUntilAsync(int runs, string marker, string[] command) => MeasureAsync(runs, async _ =>
     {

@@ -1,5 +1,7 @@
 using System.Net;
+using System.Net.Http.Headers;
 using System.Text;
+using Microsoft.Win32.SafeHandles;
 using Netcd.Processes;
 
 namespace Netcd.Bench.Limits;
@@ -25,10 +27,14 @@ internal sealed class DelayedBucket : IDisposable
         _listener.Start();
 
         // There are more of these than a client has requests under way.
-        _serving = Task.WhenAll(Enumerable.Range(0, 128).Select(_ => ServeAsync()));
+        _serving = Task.WhenAll(Enumerable.Range(0, 256).Select(_ => ServeAsync()));
     }
 
     public string Url { get; } = $"http://127.0.0.1:{FreePorts.Take(1)[0]}";
+
+    /// <summary>The beginning of a command line that directs a tool to this bucket.</summary>
+    public string[] Environment =>
+        ["env", $"AWS_ENDPOINT_URL={Url}", "AWS_ACCESS_KEY_ID=id", "AWS_SECRET_ACCESS_KEY=secret"];
 
     public int Requests => Volatile.Read(ref _requests);
 
@@ -47,18 +53,32 @@ internal sealed class DelayedBucket : IDisposable
                 HttpListenerContext call = await _listener.GetContextAsync();
                 Interlocked.Increment(ref _requests);
                 await Task.Delay(_delay);
-
-                // The files are smaller than the first range that a reader asks for.
                 string name = call.Request.Url!.AbsolutePath["/bucket".Length..].TrimStart('/');
-                call.Response.Close(
-                    name.Length > 0 ? await File.ReadAllBytesAsync(Path.Join(_directory, name)) : List(call.Request),
-                    willBlock: false);
+                call.Response.Close(name.Length > 0 ? Read(call, name) : List(call.Request), willBlock: false);
             }
         }
         catch (Exception) when (!_listener.IsListening)
         {
             // The bucket was disposed.
         }
+    }
+
+    private byte[] Read(HttpListenerContext call, string name)
+    {
+        using SafeFileHandle file = File.OpenHandle(Path.Join(_directory, name));
+        RangeItemHeaderValue range = RangeHeaderValue.Parse(call.Request.Headers["Range"]!).Ranges.Single();
+        (long from, long length) = (range.From!.Value, RandomAccess.GetLength(file));
+        if (from >= length)
+        {
+            call.Response.StatusCode = (int)HttpStatusCode.RequestedRangeNotSatisfiable;
+            return "<Error><Code>InvalidRange</Code></Error>"u8.ToArray();
+        }
+
+        byte[] part = GC.AllocateUninitializedArray<byte>((int)(Math.Min(range.To!.Value + 1, length) - from));
+        RandomAccess.Read(file, part, from);
+        call.Response.StatusCode = (int)HttpStatusCode.PartialContent;
+        call.Response.AddHeader("Content-Range", $"bytes {from}-{from + part.Length - 1}/{length}");
+        return part;
     }
 
     private byte[] List(HttpListenerRequest request)

@@ -59,7 +59,9 @@ internal sealed class LargeStore(ServerUnderTest server, Sizes sizes, LimitsTabl
         table.Add("own memory per key after that, bytes", BytesPerKey, 100);
     }
 
-    private static ByteString Key(int number) => ByteString.CopyFromUtf8($"/registry/{HashCode.Combine(number):x8}{HashCode.Combine(number, 1) >>> 8:x6}{number:x8}");
+    /// <summary>Returns the key with a number. The order of the keys is unrelated to that of the numbers.</summary>
+    public static ByteString Key(int number) => ByteString.CopyFromUtf8(
+        $"/registry/{HashCode.Combine(number):x8}{HashCode.Combine(number, 1) >>> 8:x6}{number:x8}");
 
     /// <summary>Full speed is four fifths of the puts and reads per second before the kill.</summary>
     private async Task<(double Healthy, double FullSpeed)> RestartOnceAsync()

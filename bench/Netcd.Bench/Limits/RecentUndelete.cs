@@ -50,7 +50,7 @@ internal static class RecentUndelete
         using var bucket = new DelayedBucket(files["backup"], TimeSpan.FromMilliseconds(DelayMilliseconds));
         string[] undelete =
         [
-            "env", $"AWS_ENDPOINT_URL={bucket.Url}", "AWS_ACCESS_KEY_ID=id", "AWS_SECRET_ACCESS_KEY=secret",
+            .. bucket.Environment,
             .. etcdctl, "undelete", Deleted.ToStringUtf8(), "--dry-run", "--backup=s3://bucket",
         ];
         return [await TimeAsync([.. undelete, "--prefix", "--since=1h"]), await TimeAsync(undelete)];

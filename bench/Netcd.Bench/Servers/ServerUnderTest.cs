@@ -37,8 +37,24 @@ internal sealed class ServerUnderTest : IAsyncDisposable
     /// <summary>Path of the database file.</summary>
     public string Database => _folder["data/member/snap/db"];
 
+    private string Peer => $"http://127.0.0.1:{_ports[1]}";
+
+    private string[] Identity =>
+    [
+        "--name", "bench", "--data-dir", _folder["data"],
+        "--initial-advertise-peer-urls", Peer, "--initial-cluster", $"bench={Peer}",
+    ];
+
     /// <summary>Starts a server and waits until it is healthy.</summary>
     public static Task<ServerUnderTest> StartAsync(string program, params string[] flags) => StartAsync(new ServerUnderTest(program, FreePorts.Take(2), flags));
+
+    /// <summary>Starts a server on restored data and waits until it is healthy.</summary>
+    /// <param name="program">The server.</param>
+    /// <param name="restore">Restores with the flags that name the member and its data directory.</param>
+    /// <param name="flags">Further flags of the server.</param>
+    public static Task<ServerUnderTest> RestoreAsync(
+        string program, Func<string[], Task> restore, params string[] flags) =>
+        StartAsync(new ServerUnderTest(program, FreePorts.Take(2), flags), restore);
 
     /// <summary>Starts a learner beside this server and waits until it has caught up.</summary>
     public async Task<ServerUnderTest> AddLearnerAsync()
@@ -87,10 +103,11 @@ internal sealed class ServerUnderTest : IAsyncDisposable
         _folder.Dispose();
     }
 
-    private static async Task<ServerUnderTest> StartAsync(ServerUnderTest server)
+    private static async Task<ServerUnderTest> StartAsync(ServerUnderTest server, Func<string[], Task>? restore = null)
     {
         try
         {
+            await (restore?.Invoke(server.Identity) ?? Task.CompletedTask);
             await server.LaunchAsync();
             return server;
         }
@@ -104,14 +121,12 @@ internal sealed class ServerUnderTest : IAsyncDisposable
     private async Task LaunchAsync()
     {
         string client = $"http://127.0.0.1:{_ports[0]}";
-        string peer = $"http://127.0.0.1:{_ports[1]}";
         long started = Stopwatch.GetTimestamp();
         Process process = _process = Process.Start(new ProcessStartInfo(
             _program,
             [
-                "--name", "bench", "--data-dir", _folder["data"], "--logger", "zap", "--log-level", "error", "--quota-backend-bytes", "8589934592",
-                "--listen-client-urls", client, "--advertise-client-urls", client,
-                "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster", $"bench={peer}",
+                .. Identity, "--logger", "zap", "--log-level", "error", "--quota-backend-bytes", "8589934592",
+                "--listen-client-urls", client, "--advertise-client-urls", client, "--listen-peer-urls", Peer,
                 .. _flags,
             ]))!;
         AppDomain.CurrentDomain.ProcessExit += KillAtExit;
