@@ -158,6 +158,19 @@ public sealed class RestoredClusterTests
         Assert.Equal(isForced && !isEtcd, _gotRaise.Contains(added.Id));
     }
 
+    [Fact]
+    public void A_restored_sole_voter_does_not_wait_for_an_election_timeout()
+    {
+        Start(1);
+        Restore();
+        long started = _cluster.Clock.GetTimestamp();
+
+        _cluster.Restart(First, First.Options with { ElectionTimeout = TimeSpan.FromSeconds(5) });
+        Write();
+
+        Assert.InRange(_cluster.Clock.GetElapsedTime(started), TimeSpan.Zero, TimeSpan.FromSeconds(3));
+    }
+
     private void Start(int members, TimeSpan dateOffset = default)
     {
         _cluster = new TestCluster(1, members);

@@ -145,6 +145,13 @@ internal sealed class ApplyLoop : IApplier
     public void Start()
     {
         RecordFingerprint();
+
+        // If a snapshot covers the whole log, as after a restore, no batch arrives before the first election.
+        if (_index > 0)
+        {
+            FirstElection.OnBatchApplied(_index, _confChanges.ConfState);
+        }
+
         _isStarted = true;
     }
 
