@@ -41,6 +41,9 @@ internal sealed class BoltCursor
         AfterLast,
     }
 
+    /// <summary>Whether the cursor is on an entry.</summary>
+    public bool IsAtEntry => _position == Position.AtEntry;
+
     /// <summary>The current key, which is valid until the transaction ends.</summary>
     /// <exception cref="InvalidOperationException">
     /// The cursor is not on an entry, or the bucket was changed.

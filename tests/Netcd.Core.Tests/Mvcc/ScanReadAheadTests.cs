@@ -21,6 +21,26 @@ public sealed class ScanReadAheadTests
     }
 
     [Fact]
+    public void A_transaction_that_spans_several_batches_is_restored_once()
+    {
+        using var fixture = new StoreFixture();
+        for (int i = 0; i < 20_000; i++)
+        {
+            fixture.Put($"key {i:d5}", "").Dispose();
+        }
+
+        fixture.Delete("key 00100", "key 19000").Dispose();
+        fixture.Put("key 00200", "again").Dispose();
+        fixture.Commit();
+        (long, long) before = (fixture.Store.AppliedRevision, fixture.Store.AppliedFingerprint);
+
+        fixture.Restart();
+
+        Assert.Equal(1101, fixture.Store.LiveKeys);
+        Assert.Equal(before, (fixture.Store.AppliedRevision, fixture.Store.AppliedFingerprint));
+    }
+
+    [Fact]
     public void Damage_that_is_reached_ahead_of_the_scan_still_fails_the_startup()
     {
         using StoreFixture fixture = Large();

@@ -75,17 +75,34 @@ internal sealed class BackendSnapshot
     /// <paramref name="to"/>.
     /// </summary>
     /// <returns>False if the visitor ended the scan.</returns>
-    public bool ScanRevisions(Revision from, long to, HistoryVisitor visit) =>
-        ScanPages(from, to, visit)
+    public bool ScanRevisions(Revision from, long to, HistoryVisitor visit)
+    {
+        BoltCursor? place = null;
+        return ScanRevisions(from, to, visit, ref place);
+    }
+
+    /// <summary>Does the same as one part of a longer scan.</summary>
+    /// <param name="from">The first revision. After the first part, it is the one at which the visitor stopped.</param>
+    /// <param name="to">The last main revision.</param>
+    /// <param name="visit">The visitor.</param>
+    /// <param name="place">Null for the first part. A search instead could skip records after a damaged key.</param>
+    public bool ScanRevisions(Revision from, long to, HistoryVisitor visit, ref BoltCursor? place) =>
+        ScanPages(place ??= Seek(from), to, visit)
         && (_frozen is null || ScanBuffer(_frozen, from, to, visit))
         && ScanBuffer(_current, from, to, visit);
 
-    private bool ScanPages(Revision from, long to, HistoryVisitor visit)
+    private BoltCursor Seek(Revision from)
     {
         Span<byte> start = stackalloc byte[RevisionKey.Length];
         RevisionKey.Write(start, from);
-        var cursor = _pages.Keys.OpenCursor();
-        for (bool found = cursor.Seek(start); found; found = cursor.Next())
+        BoltCursor cursor = _pages.Keys.OpenCursor();
+        cursor.Seek(start);
+        return cursor;
+    }
+
+    private static bool ScanPages(BoltCursor cursor, long to, HistoryVisitor visit)
+    {
+        for (bool found = cursor.IsAtEntry; found; found = cursor.Next())
         {
             if (!RevisionKey.TryRead(cursor.Key, out var revision, out bool isTombstone))
             {
