@@ -78,7 +78,7 @@ internal sealed partial class BoltDatabase
             var snapshot = new Snapshot(meta, file, mapping, 0)
             {
                 Lookups = LookupsFor(file.Value, meta, options),
-                Probe = new PageProbe(file.Value, meta),
+                Probe = new PageProbe(file.Value, meta) { TrustsCache = !options.ReadOnly },
             };
             try
             {

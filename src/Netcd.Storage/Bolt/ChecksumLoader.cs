@@ -1,6 +1,5 @@
 using Netcd.Storage.Bolt.Checksums;
 using Netcd.Storage.Bolt.Paging;
-using Netcd.Storage.Bolt.Space;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
 
@@ -29,7 +28,7 @@ internal static class ChecksumLoader
             log.Info("computing the checksums of the database pages", [("path", path), ("bytes", size)]);
         }
 
-        ledger.Compute(snapshot, ReachablePages.FindUnused(snapshot, meta.Stamp != 0 ? options.FlatBucket : null));
+        ledger.Compute(snapshot, meta.Stamp != 0 ? options.FlatBucket : null);
         return meta.Digest is null || meta.Digest == ledger.Digest
             ? ledger
             : throw new InvalidDatabaseException("its pages do not match the checksum of its last commit");

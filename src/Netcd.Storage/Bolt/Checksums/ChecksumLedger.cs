@@ -85,11 +85,15 @@ internal sealed class ChecksumLedger(PageChecksums sums)
         return isCurrent;
     }
 
-    /// <summary>Fills an empty ledger by reading all pages of a state that are not free.</summary>
-    public void Compute(Snapshot snapshot, PageBitmap free)
+    /// <summary>Fills an empty ledger by reading all pages of a state once, in the order of the file.</summary>
+    /// <param name="snapshot">The state.</param>
+    /// <param name="flatBucket">The name of a bucket that is known to have no nested ones, or null.</param>
+    /// <exception cref="InvalidDatabaseException">A page in use is damaged, unreadable or used twice.</exception>
+    public void Compute(Snapshot snapshot, byte[]? flatBucket)
     {
         (int size, ulong end) = (snapshot.PageSize, snapshot.Meta.HighWater);
         sums.Reserve(end);
+        var soundLeaves = new PageBitmap();
         byte[] part = new byte[Math.Min(ScanBytes, (long)end * size)];
         for (ulong page = PageLayout.FirstDataPage; page < end;)
         {
@@ -97,12 +101,23 @@ internal sealed class ChecksumLedger(PageChecksums sums)
             bool isRead = PageProbe.TryRead(snapshot.File, part.AsSpan(0, length), (long)page * size);
             for (int at = 0; at < part.Length && page < end; at += size, page++)
             {
-                if (!free.Contains(page))
+                Span<byte> bytes = part.AsSpan(at, size);
+                bool isReadable = isRead || PageProbe.TryRead(snapshot.File, bytes, (long)page * size);
+                sums[page] = isReadable ? PageChecksums.Of(bytes) : 0;
+                if (isReadable && PageView.IsSingleLeaf(bytes, page))
                 {
-                    Span<byte> bytes = part.AsSpan(at, size);
-                    bool isReadable = isRead || PageProbe.TryRead(snapshot.File, bytes, (long)page * size);
-                    Add(page, isReadable ? PageChecksums.Of(bytes) : throw PageProbe.Unreadable(page));
+                    soundLeaves.Add(page, 1);
                 }
+            }
+        }
+
+        // Damage to the leaves of a flat bucket is left to the digest, which tells that the file was changed.
+        PageBitmap free = ReachablePages.FindUnused(snapshot, flatBucket, flatBucket is null ? soundLeaves : null);
+        for (ulong page = PageLayout.FirstDataPage; page < end; page++)
+        {
+            if (!free.Contains(page))
+            {
+                Add(page, sums[page] != 0 ? sums[page] : throw PageProbe.Unreadable(page));
             }
         }
     }

@@ -1,3 +1,4 @@
+using System.Numerics;
 using Netcd.Storage.Disk;
 
 namespace Netcd.Storage.Bolt.Paging;
@@ -16,8 +17,17 @@ internal sealed class PageProbe(IDiskFile file, Meta meta)
     // The kernel reads at least this much, so one byte vouches for the rest.
     private const int SystemPageSize = 4096;
 
+    private const int SurveyedPages = 32;
+
+    private readonly int _shift = BitOperations.Log2((uint)meta.PageSize);
     private readonly bool[] _hasPassed = new bool[meta.HighWater];
     private volatile bool _isDistrusted;
+
+    /// <summary>
+    /// Whether a page passes if the kernel has it cached, which one call tells for many pages. Linux reports all pages
+    /// of a file as cached to a process that may not write it.
+    /// </summary>
+    public bool TrustsCache { get; init; }
 
     /// <summary>Fills a buffer, and returns false if the disk fails or the file ends first.</summary>
     public static bool TryRead(IDiskFile file, Span<byte> buffer, long offset)
@@ -70,14 +80,31 @@ internal sealed class PageProbe(IDiskFile file, Meta meta)
 
     /// <summary>Probes the pages that contain a range of bytes.</summary>
     /// <exception cref="InvalidDatabaseException">One of them cannot be read.</exception>
-    public void Require(long offset, int length)
+    public void Require(long offset, int length, IPageCache? cache)
     {
-        for (long page = offset / meta.PageSize; page * meta.PageSize < offset + length; page++)
+        for (long page = offset >> _shift; page << _shift < offset + length; page++)
         {
-            if (!IsReadable(page))
+            if (IsNeeded(page) && !IsCached(page, cache) && !IsReadable(page))
             {
                 throw Unreadable((ulong)page);
             }
         }
+    }
+
+    private bool IsCached(long page, IPageCache? cache)
+    {
+        if (cache is null || !TrustsCache || _isDistrusted)
+        {
+            return false;
+        }
+
+        long first = page / SurveyedPages * SurveyedPages;
+        int pages = (int)Math.Min(SurveyedPages, _hasPassed.Length - first);
+        for (uint cached = cache.Survey(first << _shift, meta.PageSize, pages); cached != 0; cached &= cached - 1)
+        {
+            _hasPassed[first + BitOperations.TrailingZeroCount(cached)] = true;
+        }
+
+        return _hasPassed[page];
     }
 }

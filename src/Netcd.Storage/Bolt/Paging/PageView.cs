@@ -56,12 +56,22 @@ internal readonly ref struct PageView
     /// <summary>The number of pages that it occupies, including overflow pages.</summary>
     public uint Pages => BinaryPrimitives.ReadUInt32LittleEndian(_bytes[12..]) + 1;
 
-    /// <summary>Returns whether a page has the valid header of a leaf without overflow pages.</summary>
-    public static bool IsSingleLeaf(ReadOnlySpan<byte> page, ulong id) =>
-        BinaryPrimitives.ReadUInt64LittleEndian(page) == id
-        && BinaryPrimitives.ReadUInt16LittleEndian(page[8..]) == PageLayout.LeafFlag
-        && PageLayout.HeaderSize + (BinaryPrimitives.ReadUInt16LittleEndian(page[10..]) * PageLayout.ElementSize) <= page.Length
-        && BinaryPrimitives.ReadUInt32LittleEndian(page[12..]) == 0;
+    /// <summary>Returns whether a page is a valid leaf that leads to no other page, by overflow or a bucket.</summary>
+    public static bool IsSingleLeaf(ReadOnlySpan<byte> page, ulong id)
+    {
+        int count = BinaryPrimitives.ReadUInt16LittleEndian(page[10..]);
+        bool isSingle = BinaryPrimitives.ReadUInt64LittleEndian(page) == id
+            && BinaryPrimitives.ReadUInt16LittleEndian(page[8..]) == PageLayout.LeafFlag
+            && PageLayout.HeaderSize + (count * PageLayout.ElementSize) <= page.Length
+            && BinaryPrimitives.ReadUInt32LittleEndian(page[12..]) == 0;
+        var leaf = new PageView(page, 0, count, isLeaf: true);
+        for (int i = 0; i < count && isSingle; i++)
+        {
+            isSingle = (leaf.Flags(i) & PageLayout.BucketFlag) == 0;
+        }
+
+        return isSingle;
+    }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ReadOnlySpan<byte> Key(int index)

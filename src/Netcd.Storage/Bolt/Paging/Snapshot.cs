@@ -103,7 +103,7 @@ internal sealed unsafe class Snapshot
         }
         else
         {
-            Probe?.Require(offset, length);
+            Probe?.Require(offset, length, Cache);
         }
 
         return UnverifiedBytes(offset, length);

@@ -12,7 +12,10 @@ internal static class ReachablePages
     /// <param name="flatBucket">
     /// The name of a bucket to walk with <see cref="FlatTreeWalk"/>, or null to read every page.
     /// </param>
-    /// <param name="soundLeaves">The leaves of that bucket that may be skipped, or null to allow skipping any.</param>
+    /// <param name="soundLeaves">
+    /// The pages that passed <see cref="PageView.IsSingleLeaf"/>, which are not read again. With null, any leaf of the
+    /// flat bucket may be skipped.
+    /// </param>
     /// <exception cref="InvalidDatabaseException">
     /// A page is damaged or used twice, so the file must not be written.
     /// </exception>
@@ -21,7 +24,7 @@ internal static class ReachablePages
         var used = new PageBitmap();
         used.Add(0, (uint)PageLayout.FirstDataPage);
         ulong flat = flatBucket is null ? 0 : RootOf(snapshot, flatBucket);
-        Walk(snapshot, snapshot.Meta.RootPage, used, skipped: flat, 0);
+        Walk(snapshot, snapshot.Meta.RootPage, used, new(flat, soundLeaves), 0);
         if (flat != 0 && !FlatTreeWalk.TryAdd(snapshot, flat, used, soundLeaves))
         {
             return FindFree(snapshot);
@@ -49,8 +52,13 @@ internal static class ReachablePages
             ? BucketRoot.Read(snapshot.Bytes(entry.At + entry.KeySize, entry.ValueSize), entry.At + entry.KeySize, snapshot.PageSize).Page
             : 0;
 
-    private static void Walk(Snapshot snapshot, ulong id, PageBitmap used, ulong skipped, int depth)
+    private static void Walk(Snapshot snapshot, ulong id, PageBitmap used, Skipped skipped, int depth)
     {
+        if (id < snapshot.Meta.HighWater && skipped.Leaves?.Contains(id) == true && used.Add(id, 1))
+        {
+            return;
+        }
+
         PageView page = snapshot.Page(id);
         if (!used.Add(id, page.Pages))
         {
@@ -75,7 +83,7 @@ internal static class ReachablePages
         }
     }
 
-    private static void WalkBuckets(Snapshot snapshot, PageView leaf, PageBitmap used, ulong skipped, int depth)
+    private static void WalkBuckets(Snapshot snapshot, PageView leaf, PageBitmap used, Skipped skipped, int depth)
     {
         for (int i = 0; i < leaf.Count; i++)
         {
@@ -95,10 +103,13 @@ internal static class ReachablePages
             {
                 WalkBuckets(snapshot, root.Open(snapshot), used, skipped, depth + 1);
             }
-            else if (root.Page != skipped)
+            else if (root.Page != skipped.Root)
             {
                 Walk(snapshot, root.Page, used, skipped, depth + 1);
             }
         }
     }
+
+    /// <summary>The root of a bucket that a walk leaves out, and the leaves that it need not read.</summary>
+    private readonly record struct Skipped(ulong Root, PageBitmap? Leaves);
 }
