@@ -20,10 +20,34 @@ internal static class SnapshotFileCommands
 
         string path = invocation.Arguments[0];
         var work = new OfflineWork(context, lockTimeout);
-        SnapshotStatus status = await work.RunAsync(() => SnapshotStatus.Read(new LocalDisk(), path, context.Log));
-        printer.For(EmulatedRelease.OfFiles(context, invocation.Flags, status.Version)).Print(new SnapshotStatusAnswer(status));
-        if (!await work.RunAsync(
-            "checksum", isBytes: true, progress => SnapshotFile.Verify(new LocalDisk(), path, progress.Invoke)))
+
+        // The checksum takes as long as everything else, so it begins now. It is reported after the status.
+        OfflineProgress? show = null;
+        using var abandoned = new CancellationTokenSource();
+        Task<bool> verifying = Task.Run(() => SnapshotFile.Verify(new LocalDisk(), path, (done, total) =>
+        {
+            abandoned.Token.ThrowIfCancellationRequested();
+            Volatile.Read(ref show)?.Invoke(done, total);
+        }));
+        try
+        {
+            SnapshotStatus status = await work.RunAsync(() => SnapshotStatus.Read(new LocalDisk(), path, context.Log));
+            printer.For(EmulatedRelease.OfFiles(context, invocation.Flags, status.Version))
+                .Print(new SnapshotStatusAnswer(status));
+        }
+        catch
+        {
+            await abandoned.CancelAsync();
+            await ((Task)verifying).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+
+        bool hasChecksum = await work.RunAsync("checksum", isBytes: true, progress =>
+        {
+            Volatile.Write(ref show, progress);
+            return verifying.GetAwaiter().GetResult();
+        });
+        if (!hasChecksum)
         {
             context.Warn($"Warning: {path} has no checksum, so its values were not verified. That is normal for the "
                 + "database of a data directory, but a saved snapshot without a checksum is incomplete.");

@@ -36,7 +36,10 @@ internal sealed class MemberFiles(
     public static string ChecksumPath(MemberOptions options) => ChecksumPath(options.DataDirectory);
 
     /// <inheritdoc cref="ChecksumPath(MemberOptions)"/>
-    public static string ChecksumPath(string dataDirectory) => dataDirectory + "/member/page-checksums";
+    public static string ChecksumPath(string dataDirectory) => ChecksumPathIn(dataDirectory + "/member");
+
+    /// <inheritdoc cref="ChecksumPath(MemberOptions)"/>
+    public static string ChecksumPathIn(string memberDirectory) => memberDirectory + "/page-checksums";
 
     /// <summary>Where the page checksums of a received database are kept until it is installed.</summary>
     public static string ReceivedChecksumPath(MemberOptions options) => ChecksumPath(options) + ".received";

@@ -71,7 +71,7 @@ public sealed class DirectoryTests
         string copy = await UtlRun.OutputOfAsync("verify", "--data-dir", folder["backup"]);
         Assert.Contains($"HashKV {DataFolder.Hash}\nOK\n", copy, StringComparison.Ordinal);
         Assert.NotEqual(original.Split('\n')[0], copy.Split('\n')[0]);
-        Assert.Equal(folder.Below("data"), folder.Below("backup"));
+        Assert.Equal(folder.Below("data").Except(["member/page-checksums"]), folder.Below("backup"));
         Assert.All(before, pair => Assert.Equal(pair.Value, folder.Content()[pair.Key]));
 
         before = folder.Content();

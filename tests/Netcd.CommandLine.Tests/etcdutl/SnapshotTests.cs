@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using System.Security.Cryptography;
+using Netcd.CommandLine.Offline;
 using Netcd.Core.Host.Offline;
 using Netcd.Storage.Disk.Local;
 using Netcd.Telemetry.Logging;
@@ -63,8 +65,8 @@ public sealed class SnapshotTests
         using DataFolder folder = await DataFolder.RestoredAsync();
         Assert.Equal(
             [
-                "member", "member/snap", "member/snap/0000000000000001-0000000000000001.snap", "member/snap/db",
-                "member/wal", "member/wal/0000000000000000-0000000000000000.wal",
+                "member", "member/page-checksums", "member/snap", "member/snap/0000000000000001-0000000000000001.snap",
+                "member/snap/db", "member/wal", "member/wal/0000000000000000-0000000000000000.wal",
             ],
             folder.Below("data"));
         Assert.EndsWith("OK\n", await UtlRun.OutputOfAsync("verify", "--data-dir", folder.Data), StringComparison.Ordinal);
@@ -96,6 +98,47 @@ public sealed class SnapshotTests
         string error = await UtlRun.FailureOfAsync(1, "snapshot", "restore", folder.Snapshot, "--data-dir", folder.Data, "--skip-hash-check");
         Assert.Contains($"\nError: {folder.Snapshot} is truncated", error, StringComparison.Ordinal);
         Assert.Equal(before, folder.Content());
+    }
+
+    [Fact]
+    public async Task A_value_that_changes_after_the_restore_is_noticed()
+    {
+        using DataFolder folder = await DataFolder.RestoredAsync();
+        byte[] content = File.ReadAllBytes(folder.Database);
+        content.AsSpan().Replace((byte)'/', (byte)'0');
+        File.ReadAllBytes(folder.Database).AsSpan(0, 8192).CopyTo(content);
+        File.WriteAllBytes(folder.Database, content);
+
+        UtlRun verify = await UtlRun.OfAsync("verify", "--data-dir", folder.Data);
+
+        Assert.Equal(1, verify.ExitCode);
+        Assert.Contains("does not match its checksum", verify.Output + verify.Error);
+    }
+
+    [Fact]
+    public async Task Every_part_of_a_large_snapshot_is_copied_and_verified()
+    {
+        using var folder = new DataFolder();
+        byte[] padding = new byte[13 << 20];
+        new Random(1).NextBytes(padding);
+        byte[] image = [.. File.ReadAllBytes(folder.Snapshot)[..^32], .. padding];
+        byte[] content = [.. image, .. SHA256.HashData(image)];
+        File.WriteAllBytes(folder.Snapshot, content);
+        string[] status = ["snapshot", "status", folder.Snapshot];
+        string[] restore = ["snapshot", "restore", folder.Snapshot, "--data-dir", folder.Data, DataFolder.Kept];
+
+        await UtlRun.OutputOfAsync(status);
+        var copy = new SnapshotCopy(new LocalDisk(), folder.Snapshot, skipHashCheck: false)
+        {
+            World = new ToolWorld(new LocalDisk()),
+        };
+        copy.WriteTo(folder["copy"], null);
+        Assert.True(File.ReadAllBytes(folder["copy"]).AsSpan().SequenceEqual(image));
+
+        content[9 << 20] ^= 1;
+        File.WriteAllBytes(folder.Snapshot, content);
+        Assert.Contains("expected sha256 [", (await UtlRun.OfAsync(status)).Error);
+        Assert.Contains("expected sha256 [", await UtlRun.FailureOfAsync(1, restore));
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using Netcd.Core.Bootstrap;
 using Netcd.Storage.Disk;
 
 namespace Netcd.Core.Host.Offline;
@@ -29,6 +30,9 @@ internal sealed class MemberOutput : IDisposable
 
     /// <summary>The temporary path of the <c>snap</c> directory.</summary>
     public string Snap => UnfinishedMember + "/snap";
+
+    /// <summary>The temporary path of the database's page checksums.</summary>
+    public string Checksums => MemberFiles.ChecksumPathIn(UnfinishedMember);
 
     private string UnfinishedMember => _member + _suffix;
 

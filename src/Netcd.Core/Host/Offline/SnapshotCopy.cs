@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Netcd.Core.Runtime.World;
 using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk;
 using Netcd.Telemetry.Logging;
@@ -13,9 +14,12 @@ internal sealed class SnapshotCopy(IDisk disk, string path, bool skipHashCheck)
 {
     private const int HashSize = 32;
     private const int SectorSize = 512;
-    private const int BufferSize = 1 << 20;
+    private const int BufferSize = 4 << 20;
 
-    /// <summary>Copies.</summary>
+    /// <summary>Provides a thread that reads and hashes during the writes, or is null to use only the caller's.</summary>
+    public IWorld? World { get; init; }
+
+    /// <summary>Copies. The caller syncs the copy, and can use the time until the disk has caught up.</summary>
     /// <exception cref="OfflineException">The checksum is missing or does not fit.</exception>
     public void WriteTo(string target, Action<long, long>? progress)
     {
@@ -34,7 +38,6 @@ internal sealed class SnapshotCopy(IDisk disk, string path, bool skipHashCheck)
 
         using IDiskFile copy = disk.Open(target, OpenMode.CreateNew);
         byte[] actual = Copy(source, copy, hasHash ? source.Length - HashSize : source.Length, progress);
-        copy.Sync();
         if (hasHash && !skipHashCheck)
         {
             Compare(source, actual);
@@ -87,24 +90,37 @@ internal sealed class SnapshotCopy(IDisk disk, string path, bool skipHashCheck)
             : $"{path} is truncated or has extra bytes: its {source.Length} bytes do not end with a whole checksum");
     }
 
-    private static byte[] Copy(IDiskFile source, IDiskFile? target, long length, Action<long, long>? progress)
+    private byte[] Copy(IDiskFile source, IDiskFile? target, long length, Action<long, long>? progress)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        byte[] buffer = new byte[BufferSize];
-        for (long offset = 0; offset < length;)
+        long done = 0;
+        foreach (Memory<byte> part in Lookahead.Run(World, "hash", 1, Reads(source, length, hash)))
         {
-            int read = source.Read(buffer.AsSpan(0, (int)Math.Min(buffer.Length, length - offset)), offset);
-            if (read == 0)
-            {
-                throw new EndOfStreamException($"{source.Path} was truncated while it was being read");
-            }
-
-            hash.AppendData(buffer, 0, read);
-            target?.Write(buffer.AsSpan(0, read), offset);
-            offset += read;
-            progress?.Invoke(offset, length);
+            target?.Write(part.Span, done);
+            target?.StartWriteBack(done, part.Length);
+            done += part.Length;
+            progress?.Invoke(done, length);
         }
 
         return hash.GetHashAndReset();
+    }
+
+    private static IEnumerable<Func<Memory<byte>>> Reads(IDiskFile source, long length, IncrementalHash hash)
+    {
+        byte[] buffers = GC.AllocateUninitializedArray<byte>((int)Math.Min(length, 2 * BufferSize));
+        for (long offset = 0; offset < length; offset += BufferSize)
+        {
+            var part = buffers.AsMemory((int)(offset % buffers.Length), (int)Math.Min(BufferSize, length - offset));
+            yield return () =>
+            {
+                if (source.Read(part.Span, offset) < part.Length)
+                {
+                    throw new EndOfStreamException($"{source.Path} was truncated while it was being read");
+                }
+
+                hash.AppendData(part.Span);
+                return part;
+            };
+        }
     }
 }

@@ -35,7 +35,9 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
 
     /// <summary>Restores.</summary>
     /// <param name="progress">Called with the bytes of the file that are done, and of all; null: not called.</param>
-    /// <param name="world">Runs the replay of a WAL beside the file. With null, the file alone is restored.</param>
+    /// <param name="world">
+    /// Provides threads, and runs the replay of a WAL beside the file. With null, the file alone is restored.
+    /// </param>
     /// <inheritdoc cref="RunFrom" path="/exception"/>
     public RestorePlan Run(Action<long, long>? progress = null, IToolWorld? world = null) => RunFrom(path =>
     {
@@ -49,7 +51,8 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
             : null;
         if (replayed is null)
         {
-            new SnapshotCopy(disk, options.SnapshotPath, options.SkipHashCheck).WriteTo(path, progress);
+            new SnapshotCopy(disk, options.SnapshotPath, options.SkipHashCheck) { World = world }
+                .WriteTo(path, progress);
         }
 
         if (replayed is null && options.SkipHashCheck)
@@ -159,7 +162,10 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
         V2Store? kept = ReadV2Keys(path);
         try
         {
-            using BoltDatabase database = BoltDatabase.Open(disk, path, new BoltOptions(), log);
+            // The page checksums spare the first start a pass over the file, and reveal damage in the meantime. A file
+            // that may be damaged already would be refused if it still has their digest.
+            var settings = new BoltOptions { Checksums = !options.SkipHashCheck, ChecksumPath = output.Checksums };
+            using BoltDatabase database = BoltDatabase.Open(disk, path, settings, log);
             facts = Inspect(database, facts with { HasV2Keys = kept is not null });
             RestorePlan plan = RestorePlan.For(facts, options.BumpRevision);
             Write(output, database, kept ?? new(), plan, facts);
@@ -218,6 +224,8 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
             new RestoreRecord(raised, plan.FollowsClock ? Math.Max(raised, facts.UsedRevision) : 0).Write(writer);
         }
 
+        // The new log has no entries of an earlier release.
+        LegacyRulesRecord.Write(writer, exists: false);
         writer.Put(BucketId.Meta, BucketNames.ConsistentIndex, BoltWriter.Number((ulong)additions.Length));
         writer.Put(BucketId.Meta, BucketNames.Term, BoltWriter.Number(FoundingLog.Term));
         transaction.Commit();

@@ -1,5 +1,4 @@
 using System.Text;
-using Google.Protobuf;
 using Netcd.Core.Membership;
 using Netcd.Core.State.Backend;
 using Netcd.Primitives.Checksums;
@@ -48,8 +47,8 @@ internal sealed record SnapshotStatus(uint Hash, long Revision, int TotalRecords
         using ReadTransaction read = database.BeginRead();
         uint hash = 0;
         long revision = 0;
-        int count = 0;
-        var keys = new HashSet<ByteString>();
+        (int count, int liveKeys) = (0, 0);
+        var keys = new KeyTable();
         read.Root.ForEach((name, _, isBucket) =>
         {
             if (!isBucket || !read.TryGetBucket(name, out ReadBucket bucket))
@@ -73,8 +72,8 @@ internal sealed record SnapshotStatus(uint Hash, long Revision, int TotalRecords
                             $"the record of revision {found.Main} in bucket \"key\" is not a key-value pair");
                     }
 
-                    var name = ByteString.CopyFrom(pair.Key);
-                    _ = isTombstone ? keys.Remove(name) : keys.Add(name);
+                    int lives = isTombstone ? 0 : 1;
+                    liveKeys += lives - keys.Exchange(pair.Key, lives);
                 }
 
                 return true;
@@ -83,6 +82,6 @@ internal sealed record SnapshotStatus(uint Hash, long Revision, int TotalRecords
         });
         var reader = new BoltReader(read);
         string stored = reader.Get(BucketId.Meta, BucketNames.StorageVersion) is { } text ? Encoding.ASCII.GetString(text) : "";
-        return new SnapshotStatus(hash, revision, count, keys.Count, read.Size, stored, FileRelease.VersionOf(reader));
+        return new SnapshotStatus(hash, revision, count, liveKeys, read.Size, stored, FileRelease.VersionOf(reader));
     }
 }
