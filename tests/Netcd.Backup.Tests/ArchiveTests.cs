@@ -2,6 +2,7 @@ using System.Text;
 using Netcd.Backup.Format;
 using Netcd.Backup.Stores;
 using Netcd.Storage.Disk.Memory;
+using Netcd.TestSupport;
 
 namespace Netcd.Backup.Tests;
 
@@ -41,6 +42,31 @@ public sealed class ArchiveTests
         using var reader = new StoreReader(store, "t/large", block[..3]);
 
         Assert.True(reader.Take(block.Length).AsSpan().SequenceEqual(block));
+    }
+
+    [Fact]
+    public void A_large_file_is_read_on_several_threads_with_the_same_checks()
+    {
+        BackupArchive archive = Written(BackupKey.None);
+        byte[] content = new byte[45 << 20];
+        new Random(1).NextBytes(content);
+        archive.Write(
+            "t/large", new byte[BackupArchive.SaltBytes],
+            content.Chunk(64 << 10).Select(static block => (ReadOnlyMemory<byte>)block), static () => true);
+        byte[] file = _disk.ReadFile("/b/t/large");
+        var world = new ThreadWorld();
+
+        Assert.Equal(content.Length, Compare());
+        _disk.Corrupt("/b/t/large", file.Length - 1);
+        Assert.Contains("was changed", Assert.Throws<IOException>(() => Compare()).Message);
+        _disk.WriteFile("/b/t/large", file.AsSpan(0, 8 << 20));
+        Assert.Contains("truncated", Assert.Throws<IOException>(() => Compare()).Message);
+
+        int Compare() => archive.ReadParts("t/large", world).Aggregate(0, (done, part) =>
+        {
+            Assert.True(content.AsSpan(done).StartsWith(part.Span));
+            return done + part.Length;
+        });
     }
 
     [Theory]

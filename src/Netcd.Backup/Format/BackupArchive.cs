@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.IO.Compression;
 using System.Security.Cryptography;
 using Netcd.Backup.Stores;
+using Netcd.Core.Runtime.World;
 
 namespace Netcd.Backup.Format;
 
@@ -15,6 +16,8 @@ internal sealed class BackupArchive(IBackupStore store, BackupKey key)
 
     private const int TagBytes = 16;
     private const int MaxBlockBytes = 512 << 20;
+    private const int BlocksPerPart = 32;
+    private const int MaxThreads = 8;
 
     /// <summary>Where the files lie.</summary>
     public IBackupStore Store => store;
@@ -56,6 +59,26 @@ internal sealed class BackupArchive(IBackupStore store, BackupKey key)
     /// <exception cref="IOException">The store failed, the key is not that of the file, or the file is damaged.</exception>
     internal IEnumerable<ReadOnlyMemory<byte>> Read(string name) => Read(name, []);
 
+    /// <summary>Reads a large file on several threads. Each part is valid until the next one is asked for.</summary>
+    /// <exception cref="IOException">The store failed, the key is wrong, or the file is damaged.</exception>
+    internal IEnumerable<ReadOnlyMemory<byte>> ReadParts(string name, IWorld world)
+    {
+        using var file = new StoreReader(store, name, []) { World = world };
+        byte[] fileKey = ReadHeader(file, name);
+        int threads = Math.Min(Environment.ProcessorCount, MaxThreads);
+        MemoryStream[] buffers = [.. Enumerable.Range(0, threads + 1).Select(static _ => new MemoryStream())];
+        IEnumerable<Func<MemoryStream>> steps = BlocksOf(file).Chunk(BlocksPerPart)
+            .Select<SealedBlock[], Func<MemoryStream>>((blocks, number) => () =>
+            {
+                using var cipher = new AesGcm(fileKey, TagBytes);
+                return Open(file, cipher, blocks, buffers[number % buffers.Length]);
+            });
+        foreach (MemoryStream plain in Lookahead.Run(world, "unpack", threads, steps))
+        {
+            yield return plain.GetBuffer().AsMemory(0, (int)plain.Length);
+        }
+    }
+
     /// <summary>Returns the changes in a segment. Each is valid until the next one is asked for.</summary>
     /// <exception cref="IOException">The store failed, the key is wrong, or the file is damaged.</exception>
     internal IEnumerable<ChangeRecord> ReadChanges(string name) => ReadChanges(name, []);
@@ -80,9 +103,13 @@ internal sealed class BackupArchive(IBackupStore store, BackupKey key)
         using var file = new StoreReader(store, name, head);
         using var cipher = new AesGcm(ReadHeader(file, name), TagBytes);
         using var plain = new MemoryStream();
-        for (long number = 0; TryOpenBlock(file, cipher, number, plain); number++)
+        foreach (SealedBlock block in BlocksOf(file))
         {
-            yield return plain.GetBuffer().AsMemory(0, (int)plain.Length);
+            Open(file, cipher, [block], plain);
+            if (!block.IsEnd)
+            {
+                yield return plain.GetBuffer().AsMemory(0, (int)plain.Length);
+            }
         }
     }
 
@@ -123,33 +150,46 @@ internal sealed class BackupArchive(IBackupStore store, BackupKey key)
         return whole;
     }
 
-    /// <returns>False for the empty block that ends a file.</returns>
-    private static bool TryOpenBlock(StoreReader file, AesGcm cipher, long number, MemoryStream plain)
+    /// <summary>Includes the empty block that ends the file, which must be authentic too.</summary>
+    private static IEnumerable<SealedBlock> BlocksOf(StoreReader file)
     {
-        int length = BinaryPrimitives.ReadInt32LittleEndian(file.Take(sizeof(int)));
-        byte[] tag = file.Take(TagBytes);
-        byte[] body = length is >= 0 and <= MaxBlockBytes ? file.Take(length) : throw file.Damaged($"block {number} has an impossible length");
-        try
+        bool isEnd = false;
+        for (long number = 0; !isEnd; number++)
         {
-            cipher.Decrypt(Nonce(number), body, tag, body);
+            int length = BinaryPrimitives.ReadInt32LittleEndian(file.Take(sizeof(int)));
+            byte[] tag = file.Take(TagBytes);
+            var block = new SealedBlock(number, tag, length is >= 0 and <= MaxBlockBytes
+                ? file.Take(length)
+                : throw file.Damaged($"block {number} has an impossible length"));
+            isEnd = block.IsEnd;
+            yield return block;
         }
-        catch (AuthenticationTagMismatchException)
-        {
-            throw file.Damaged($"block {number} was changed, or the file was renamed");
-        }
+    }
 
+    /// <summary>Replaces the content of a buffer with that of some blocks, and returns the buffer.</summary>
+    private static MemoryStream Open(
+        StoreReader file, AesGcm cipher, ReadOnlySpan<SealedBlock> blocks, MemoryStream plain)
+    {
         plain.SetLength(0);
-        using var inflate = new DeflateStream(new MemoryStream(body), CompressionMode.Decompress);
-        try
+        foreach ((long number, byte[] tag, byte[] body) in blocks)
         {
-            inflate.CopyTo(plain);
-        }
-        catch (InvalidDataException)
-        {
-            throw file.Damaged($"block {number} cannot be decompressed");
+            try
+            {
+                cipher.Decrypt(Nonce(number), body, tag, body);
+                using var inflate = new DeflateStream(new MemoryStream(body), CompressionMode.Decompress);
+                inflate.CopyTo(plain);
+            }
+            catch (AuthenticationTagMismatchException)
+            {
+                throw file.Damaged($"block {number} was changed, or the file was renamed");
+            }
+            catch (InvalidDataException)
+            {
+                throw file.Damaged($"block {number} cannot be decompressed");
+            }
         }
 
-        return length > 0;
+        return plain;
     }
 
     private IEnumerable<ReadOnlyMemory<byte>> Seal(
@@ -193,5 +233,10 @@ internal sealed class BackupArchive(IBackupStore store, BackupKey key)
                 + " (if there is no such key, the file's header is damaged)";
         throw new IOException($"{name} in {store.Location} {problem}", new InvalidDataException(problem))
             .Because(FailureCause.Key);
+    }
+
+    private readonly record struct SealedBlock(long Number, byte[] Tag, byte[] Body)
+    {
+        public bool IsEnd => Body.Length == 0;
     }
 }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Netcd.Backup.Stores;
+using Netcd.Core.Runtime.World;
 
 namespace Netcd.Backup.Format;
 
@@ -9,9 +10,18 @@ namespace Netcd.Backup.Format;
 /// <param name="head">The first bytes of the file if they were fetched in advance, or else none.</param>
 internal sealed class StoreReader(IBackupStore store, string name, byte[] head) : IDisposable
 {
-    private readonly byte[] _buffer = ArrayPool<byte>.Shared.Rent(4 << 20);
+    private const int PartBytes = 4 << 20;
+
+    // One request to S3 gives less than 100 MB/s.
+    private const int PartsAhead = 8;
+
+    private readonly byte[] _buffer = ArrayPool<byte>.Shared.Rent(PartBytes);
+    private IEnumerator<Memory<byte>>? _parts;
     private Memory<byte> _unread = head;
     private long _offset = head.Length;
+
+    /// <summary>Provides threads that request the next parts of a large file in advance, unless it is null.</summary>
+    public IWorld? World { get; init; }
 
     /// <summary>The next bytes.</summary>
     /// <exception cref="IOException">The store failed, or the file ends before them.</exception>
@@ -28,9 +38,8 @@ internal sealed class StoreReader(IBackupStore store, string name, byte[] head) 
 
             if (_unread.IsEmpty)
             {
-                int read = store.Read(name, _offset, _buffer);
-                _unread = read > 0 ? _buffer.AsMemory(0, read) : throw Damaged("it is truncated");
-                _offset += read;
+                _unread = NextPart() is { IsEmpty: false } part ? part : throw Damaged("it is truncated");
+                _offset += _unread.Length;
             }
 
             int length = Math.Min(taken.Length - done, _unread.Length);
@@ -50,5 +59,43 @@ internal sealed class StoreReader(IBackupStore store, string name, byte[] head) 
         new($"{name} in {store.Location} is damaged: {how}", new InvalidDataException(how));
 
     /// <inheritdoc/>
-    public void Dispose() => ArrayPool<byte>.Shared.Return(_buffer);
+    public void Dispose()
+    {
+        _parts?.Dispose();
+        ArrayPool<byte>.Shared.Return(_buffer);
+    }
+
+    private Memory<byte> NextPart()
+    {
+        if (World is null || _offset < PartBytes)
+        {
+            return _buffer.AsMemory(0, store.Read(name, _offset, _buffer));
+        }
+
+        _parts ??= Lookahead.Run(World, "download", PartsAhead, Requests(_offset)).GetEnumerator();
+        return _parts.MoveNext() ? _parts.Current : default;
+    }
+
+    /// <summary>The length of the file is unknown, so the last requests may find nothing.</summary>
+    private IEnumerable<Func<Memory<byte>>> Requests(long first)
+    {
+        var buffers = new byte[]?[PartsAhead + 1];
+        for (long number = 0; ; number++)
+        {
+            byte[] buffer = buffers[number % buffers.Length] ??= GC.AllocateUninitializedArray<byte>(PartBytes);
+            long offset = first + (number * PartBytes);
+            yield return () => Fill(buffer, offset);
+        }
+    }
+
+    private Memory<byte> Fill(byte[] buffer, long offset)
+    {
+        int length = 0;
+        while (length < buffer.Length && store.Read(name, offset + length, buffer.AsSpan(length)) is > 0 and int read)
+        {
+            length += read;
+        }
+
+        return buffer.AsMemory(0, length);
+    }
 }

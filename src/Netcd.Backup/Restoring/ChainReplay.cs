@@ -1,6 +1,7 @@
 using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
 using Netcd.Core.Host.Offline;
+using Netcd.Core.Runtime.World;
 using Netcd.Core.State.Backend;
 using Netcd.Core.State.V2;
 using Netcd.Storage.Bolt;
@@ -27,6 +28,12 @@ internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long
     /// </summary>
     internal ReplacedRecords? Bounded { get; init; }
 
+    /// <summary>
+    /// Is set for the restore of a data directory, which may use all cores and the whole disk. The result is then
+    /// written back while it grows, so that the final sync has little left to do.
+    /// </summary>
+    internal IWorld? World { get; init; }
+
     // A proof holds the v2 keys beside those of its member, so it keeps only a hash of each value.
     private Func<string, string>? V2Values => Bounded is null ? null : DataDigest.Shorten;
 
@@ -52,8 +59,7 @@ internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long
         try
         {
             // Free pages count against the quota of the member that starts on the file.
-            result = Replay(
-                working, chain, changes, read => BoltCompactor.Copy(read, disk, path, Unsynced, NullLog.Instance));
+            result = Replay(working, chain, changes, read => Compact(read, path));
         }
         finally
         {
@@ -97,7 +103,8 @@ internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long
     {
         using IDiskFile file = disk.Open(path, OpenMode.CreateNew);
         long length = 0;
-        foreach (ReadOnlyMemory<byte> block in archive.Read(chain.Timeline.PathOf(chain.Copy.Name)))
+        string name = chain.Timeline.PathOf(chain.Copy.Name);
+        foreach (ReadOnlyMemory<byte> block in World is null ? archive.Read(name) : archive.ReadParts(name, World))
         {
             file.Write(block.Span, length);
             length += block.Length;
@@ -109,6 +116,13 @@ internal sealed class ChainReplay(BackupArchive archive, IDisk disk, Action<long
             progress?.Invoke(length, chain.Copy.Size);
         }
     }
+
+    private void Compact(ReadTransaction read, string path) =>
+        BoltCompactor.Copy(read, disk, path, Unsynced, NullLog.Instance, World is null ? null : _ =>
+        {
+            using IDiskFile file = disk.Open(path, OpenMode.Read);
+            file.StartWriteBack(0, file.Length);
+        });
 
     private V2Store ReadV2Keys(Chain chain, string path)
     {

@@ -100,23 +100,18 @@ internal sealed class ReplacedRecords(IDisk disk, string scratch, long maxRecord
     /// <summary>Takes the records of some keys in order. The number of a tombstone is inverted.</summary>
     private sealed class Search(BitArray replaced)
     {
-        private readonly Dictionary<byte[], int>.AlternateLookup<ReadOnlySpan<byte>> _newest =
-            new Dictionary<byte[], int>(ByteArrayComparer.Instance).GetAlternateLookup<ReadOnlySpan<byte>>();
+        // It has the place of each key's newest record plus one, or 0 for a deleted key.
+        private KeyTable _newest = new();
 
         public BitArray Replaced => replaced;
 
-        public void Forget() => _newest.Dictionary.Clear();
+        public void Forget() => _newest = new();
 
         public void Add(int number, ReadOnlySpan<byte> key)
         {
-            if (_newest.Remove(key, out _, out int earlier))
+            if (_newest.Exchange(key, Math.Max(0, number + 1)) is > 0 and int earlier)
             {
-                replaced[earlier] = true;
-            }
-
-            if (number >= 0)
-            {
-                _newest[key] = number;
+                replaced[earlier - 1] = true;
             }
         }
     }

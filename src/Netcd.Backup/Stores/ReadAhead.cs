@@ -7,8 +7,12 @@ namespace Netcd.Backup.Stores;
 /// <summary>Makes the next requests while the result of the current one is used, because most files are tiny.</summary>
 internal static class ReadAhead
 {
-    // A day has 17,280 files of changes. At 30 ms for a request, this many at a time fetch them in about 16 seconds.
-    private const int Requests = 32;
+    // A day has 17,280 files of changes. At 30 ms for a request, the maximum fetches them in four seconds, and stays
+    // below the 5,500 requests per second that S3 allows. A reader that stops early wastes its requests in advance, so
+    // their number grows with the files that it has used.
+    private const int MinRequests = 32;
+    private const int MaxRequests = 128;
+    private const int FilesPerRequest = 16;
     private const int HeadBytes = 256 << 10;
 
     /// <summary>Returns each file's name and first bytes, in order.</summary>
@@ -40,9 +44,9 @@ internal static class ReadAhead
         var work = new BlockingCollection<Fetch<TResult>>();
         try
         {
-            foreach (T item in items)
+            foreach ((int number, T item) in items.Index())
             {
-                if (pending.Count == Requests)
+                if (pending.Count == Math.Clamp(number / FilesPerRequest, MinRequests, MaxRequests))
                 {
                     yield return pending.Dequeue().Wait();
                 }

@@ -177,7 +177,8 @@ internal static class BackupCommands
             (long Revision, DateTimeOffset Time) reached = default;
             warnings = restore.RunFrom(path =>
             {
-                reached = moment.WriteTo(path, new ChainReplay(archive, disk, progress.Invoke));
+                var replay = new ChainReplay(archive, disk, progress.Invoke) { World = new ToolWorld(disk) };
+                reached = moment.WriteTo(path, replay);
                 return new RestoreFacts($"{chain.Timeline.Folder}/{reached.Revision}/{reached.Time.UtcTicks}")
                 {
                     UsedRevision = catalog.NewestRevision,
