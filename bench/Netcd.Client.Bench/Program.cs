@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
 using Netcd.Client.Bench;
@@ -51,13 +52,20 @@ if (args.Length == 0 || args.Skip(1).Any(static a => !a.Contains('=')))
     .. args.Skip(1).Select(static a => (a.Split('=')[0], a.Split('=')[1], Array.Empty<string>())),
 ];
 var best = new Dictionary<string, Dictionary<string, double>>();
+var failed = new HashSet<(string Who, string Name)>();
 foreach (string name in Measurements.All.Keys)
 {
     for (int round = 0; round < Rounds; round++)
     {
-        foreach ((string who, string program, string[] last) in all)
+        foreach ((string who, string program, string[] last) in all.Where(a => !failed.Contains((a.Name, name))))
         {
-            foreach ((string row, double figure) in await RunAsync(program, [name, args[0], .. last]))
+            var rows = await RunAsync(program, [name, args[0], .. last]);
+            if (rows is null)
+            {
+                failed.Add((who, name));
+            }
+
+            foreach ((string row, double figure) in rows ?? [])
             {
                 Dictionary<string, double> figures = best.TryGetValue(row, out var known) ? known : best[row] = [];
                 bool isMoreBetter = row.EndsWith("per second", StringComparison.Ordinal);
@@ -73,14 +81,36 @@ foreach ((string row, Dictionary<string, double> figures) in best)
     Console.WriteLine($"| {row} | {string.Join(" | ", all.Select(a => figures.TryGetValue(a.Name, out double f) ? f.ToString(f < 100 ? "0.0" : "#,0", CultureInfo.InvariantCulture) : "–"))} |");
 }
 
-return 0;
+return failed.Count == 0 ? 0 : 1;
 
-static async Task<List<(string Row, double Figure)>> RunAsync(string program, string[] arguments)
+// Returns null if the program has failed. Any other line than ROW=NUMBER counts as the report of an error.
+static async Task<List<(string Row, double Figure)>?> RunAsync(string program, string[] arguments)
 {
-    using Process process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true })!;
-    string output = await process.StandardOutput.ReadToEndAsync();
-    await process.WaitForExitAsync();
-    return process.ExitCode == 0
-        ? [.. output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(static l => (l[..l.LastIndexOf('=')], double.Parse(l[(l.LastIndexOf('=') + 1)..], CultureInfo.InvariantCulture)))]
-        : throw new InvalidOperationException($"{program} {string.Join(' ', arguments)} has ended with {process.ExitCode}");
+    string problem;
+    try
+    {
+        using Process process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true })!;
+        string output = (await process.StandardOutput.ReadToEndAsync()).Trim();
+        await process.WaitForExitAsync();
+        (string Row, double Figure)?[] rows = [.. output.Split('\n').Select(ParseRow)];
+        if (process.ExitCode == 0 && !rows.Contains(null))
+        {
+            return [.. rows.Select(static row => row!.Value)];
+        }
+
+        problem = $"it exited with status {process.ExitCode} and printed {(output.Length > 0 ? output : "no result")}";
+    }
+    catch (Win32Exception e)
+    {
+        problem = e.Message;
+    }
+
+    Console.Error.WriteLine($"`{program} {string.Join(' ', arguments)}` failed: {problem}");
+    return null;
 }
+
+static (string Row, double Figure)? ParseRow(string line) =>
+    line.LastIndexOf('=') is > 0 and int at
+    && double.TryParse(line[(at + 1)..], CultureInfo.InvariantCulture, out double figure)
+        ? (line[..at], figure)
+        : null;
