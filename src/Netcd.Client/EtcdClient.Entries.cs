@@ -143,7 +143,7 @@ public sealed partial class EtcdClient : IEtcdClient
         return new EtcdWatch(
             reader.ReadAsync(), options.FromRevision > 0 ? options.FromRevision : revision + 1, reader.DisposeAsync)
         {
-            Contact = () => progress.LastContact,
+            Progress = progress,
         };
     }
 
@@ -183,19 +183,24 @@ public sealed partial class EtcdClient : IEtcdClient
         {
             return await call.ConfigureAwait(false);
         }
-        catch (RpcException e)
+        catch (Exception e) when (Translate(e) is { } failure)
         {
-            throw EtcdException.Of(e);
-        }
-        catch (Exception e) when (e is IOException or CryptographicException)
-        {
-            // Certificates are loaded before the first connection. Network failures arrive as RpcException.
-            throw new EtcdException($"The client's TLS settings cannot be used: {e.Message}", e)
-            {
-                Code = RpcStatusCode.FailedPrecondition,
-            };
+            throw failure;
         }
     }
+
+    /// <summary>Returns the exception that an application gets for a failed call, or null if it is the same.</summary>
+    internal static EtcdException? Translate(Exception e) => e switch
+    {
+        RpcException failure => EtcdException.Of(failure),
+
+        // Certificates are loaded before the first connection. Network failures arrive as RpcException.
+        IOException or CryptographicException => new($"The client's TLS settings cannot be used: {e.Message}", e)
+        {
+            Code = RpcStatusCode.FailedPrecondition,
+        },
+        _ => null,
+    };
 
     private static RangeRequest ToRequest(KeyRange range, ReadOptions options) => new()
     {

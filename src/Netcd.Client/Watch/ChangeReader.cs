@@ -61,8 +61,20 @@ internal sealed class ChangeReader(IAsyncEnumerable<WatchResponse> watch, Cancel
         try
         {
             using CancellationTokenRegistration given = cancellation.UnsafeRegister(static reader => _ = ((ChangeReader)reader!).DisposeAsync().AsTask(), this);
-            while (await EtcdClient.Tell(_batches.MoveNextAsync().AsTask()).ConfigureAwait(false))
+            while (true)
             {
+                try
+                {
+                    if (!await _batches.MoveNextAsync().ConfigureAwait(false))
+                    {
+                        break;
+                    }
+                }
+                catch (Exception e) when (EtcdClient.Translate(e) is { } failure)
+                {
+                    throw failure;
+                }
+
                 if (_batches.Current.Events.Count > 0)
                 {
                     yield return [.. _batches.Current.Events.Select(EtcdChange.Of)];

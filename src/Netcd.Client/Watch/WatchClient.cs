@@ -84,11 +84,27 @@ public sealed class WatchClient
         [EnumeratorCancellation] CancellationToken cancellation)
     {
         WatchSubscription watch = _stream.Add(_keys.Hide(request.Clone()), withCreated, withResumed);
-        progress?.Attach(_stream, watch);
-        await foreach (WatchResponse response in watch.ReadAsync(cancellation).ConfigureAwait(false))
+        progress?.Attach(watch);
+        try
         {
-            _keys.Show(response);
-            yield return response;
+            // Each async method that an idle watch waits in costs it about 200 bytes, so the loop is here.
+            using CancellationTokenRegistration waking = watch.WakeAt(cancellation);
+            while (true)
+            {
+                if (watch.TakeOrWait(out WatchResponse response, cancellation) is { } change)
+                {
+                    await change.ConfigureAwait(false);
+                }
+                else
+                {
+                    _keys.Show(response);
+                    yield return response;
+                }
+            }
+        }
+        finally
+        {
+            _stream.Remove(watch);
         }
     }
 }

@@ -30,43 +30,36 @@ internal sealed class WatchInbox
         }
     }
 
-    /// <summary>The next response.</summary>
+    /// <summary>Takes the next response. If there is none, it returns a task that completes after a change.</summary>
     /// <exception cref="OperationCanceledException">The reader gave up.</exception>
     /// <exception cref="Exception">What <see cref="End"/> was told.</exception>
-    public ValueTask<(WatchResponse Response, int Size)> TakeAsync(CancellationToken cancellation)
+    public Task? TakeOrWait(out (WatchResponse Response, int Size) next, CancellationToken cancellation)
     {
         lock (_waiting)
         {
-            if (!cancellation.IsCancellationRequested && _waiting.TryDequeue(out (WatchResponse, int) next))
+            cancellation.ThrowIfCancellationRequested();
+            if (_waiting.TryDequeue(out next))
             {
-                return new(next);
+                return null;
             }
-        }
 
-        return WaitAsync(cancellation);
+            _end?.Throw();
+            _reader = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            return _reader.Task;
+        }
     }
 
-    private async ValueTask<(WatchResponse Response, int Size)> WaitAsync(CancellationToken cancellation)
-    {
-        while (true)
+    /// <summary>Lets a cancellation complete the task that the reader waits for.</summary>
+    public CancellationTokenRegistration WakeAt(CancellationToken cancellation) => cancellation.UnsafeRegister(
+        static state =>
         {
-            Task arrival;
-            lock (_waiting)
+            var inbox = (WatchInbox)state!;
+            lock (inbox._waiting)
             {
-                cancellation.ThrowIfCancellationRequested();
-                if (_waiting.TryDequeue(out (WatchResponse, int) next))
-                {
-                    return next;
-                }
-
-                _end?.Throw();
-                _reader = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-                arrival = _reader.Task;
+                inbox.Wake();
             }
-
-            await arrival.WaitAsync(cancellation).ConfigureAwait(false);
-        }
-    }
+        },
+        this);
 
     private void Wake()
     {

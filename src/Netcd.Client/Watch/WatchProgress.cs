@@ -8,7 +8,6 @@ namespace Netcd.Client.Watch;
 /// </summary>
 public sealed class WatchProgress
 {
-    private volatile Action? _ask;
     private volatile WatchSubscription? _watch;
 
     /// <summary>When a member last responded while it served the watch.</summary>
@@ -20,10 +19,9 @@ public sealed class WatchProgress
     /// </summary>
     public Task RequestAsync()
     {
-        _ask?.Invoke();
+        _watch?.RequestProgress();
         return Task.CompletedTask;
     }
 
-    internal void Attach(WatchStream stream, WatchSubscription watch) =>
-        (_watch, _ask) = (watch, () => stream.AskForProgress(watch));
+    internal void Attach(WatchSubscription watch) => _watch = watch;
 }

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Netcd.Client.Connection;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
@@ -166,29 +165,25 @@ internal sealed class WatchSubscription
     /// <summary>It is over; the reader learns why after what it has not read yet.</summary>
     public void End(Exception reason) => _received.End(reason);
 
-    /// <summary>What was received, until the watch ends. Leaving the sequence ends the watch.</summary>
-    public async IAsyncEnumerable<WatchResponse> ReadAsync([EnumeratorCancellation] CancellationToken cancellation)
-    {
-        try
-        {
-            while (true)
-            {
-                (WatchResponse response, int size) = await _received.TakeAsync(cancellation).ConfigureAwait(false);
-                if (Interlocked.Add(ref _waiting, -size) == 0)
-                {
-                    Interlocked.Exchange(ref _drained, null)?.TrySetResult();
-                    _stream.Drained(this);
-                }
+    /// <inheritdoc cref="WatchInbox.WakeAt"/>
+    public CancellationTokenRegistration WakeAt(CancellationToken cancellation) => _received.WakeAt(cancellation);
 
-                yield return response;
-                cancellation.ThrowIfCancellationRequested();
-            }
-        }
-        finally
+    /// <inheritdoc cref="WatchInbox.TakeOrWait"/>
+    public Task? TakeOrWait(out WatchResponse response, CancellationToken cancellation)
+    {
+        Task? change = _received.TakeOrWait(out (WatchResponse Response, int Size) next, cancellation);
+        if (change is null && Interlocked.Add(ref _waiting, -next.Size) == 0)
         {
-            _stream.Remove(this);
+            Interlocked.Exchange(ref _drained, null)?.TrySetResult();
+            _stream.Drained(this);
         }
+
+        response = next.Response;
+        return change;
     }
+
+    /// <summary>Asks the server for a progress notification. Any thread may call it.</summary>
+    public void RequestProgress() => _stream.AskForProgress(this);
 
     /// <summary>Takes off what was received before the stream broke in the middle of a revision.</summary>
     private void DropDelivered(WatchResponse response)
