@@ -143,7 +143,7 @@ public sealed partial class EtcdClient : IEtcdClient
         return new EtcdWatch(
             reader.ReadAsync(), options.FromRevision > 0 ? options.FromRevision : revision + 1, reader.DisposeAsync)
         {
-            Progress = progress,
+            Contact = progress.LastContact,
         };
     }
 

@@ -1,5 +1,3 @@
-using Netcd.Client.Watch;
-
 namespace Netcd.Client;
 
 /// <summary>
@@ -30,9 +28,9 @@ public sealed class EtcdWatch(IAsyncEnumerable<IReadOnlyList<EtcdChange>> batche
     /// changes, and stops while the watch is disconnected. For a watch that you construct yourself, it is the current
     /// time.
     /// </summary>
-    public DateTimeOffset LastContact => Progress?.LastContact ?? DateTimeOffset.UtcNow;
+    public DateTimeOffset LastContact => Contact?.Invoke() ?? DateTimeOffset.UtcNow;
 
-    internal WatchProgress? Progress { get; init; }
+    internal Func<DateTimeOffset>? Contact { get; init; }
 
     /// <summary>
     /// The changes in the batches in which they arrive. A transaction is never split over two batches.

@@ -10,8 +10,8 @@ public sealed class WatchProgress
 {
     private volatile WatchSubscription? _watch;
 
-    /// <summary>When a member last responded while it served the watch.</summary>
-    internal DateTimeOffset LastContact => _watch?.LastContact ?? default;
+    /// <summary>Returns when a member last responded while it served the watch.</summary>
+    internal DateTimeOffset LastContact() => _watch?.LastContact ?? default;
 
     /// <summary>
     /// Requests a progress notification. It arrives in the watch's sequence as a response without events, after all
