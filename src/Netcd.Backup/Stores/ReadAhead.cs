@@ -7,11 +7,11 @@ namespace Netcd.Backup.Stores;
 /// <summary>Makes the next requests while the result of the current one is used, because most files are tiny.</summary>
 internal static class ReadAhead
 {
-    // A day has 17,280 files of changes. At 30 ms for a request, the maximum fetches them in four seconds, and stays
-    // below the 5,500 requests per second that S3 allows. A reader that stops early wastes its requests in advance, so
-    // their number grows with the files that it has used.
+    // A day has 17,280 files of changes. At 30 ms for a request, the maximum fetches them in eight seconds, which is
+    // about what two cores can process. A reader that stops early wastes its requests in advance, so their number
+    // grows with the files that it has used.
     private const int MinRequests = 32;
-    private const int MaxRequests = 128;
+    private const int MaxRequests = 64;
     private const int FilesPerRequest = 16;
     private const int HeadBytes = 256 << 10;
 
