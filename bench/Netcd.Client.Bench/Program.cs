@@ -89,7 +89,8 @@ static async Task<List<(string Row, double Figure)>?> RunAsync(string program, s
     string problem;
     try
     {
-        using Process process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true })!;
+        var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true };
+        using Process process = Process.Start(start)!;
         string output = (await process.StandardOutput.ReadToEndAsync()).Trim();
         await process.WaitForExitAsync();
         (string Row, double Figure)?[] rows = [.. output.Split('\n').Select(ParseRow)];

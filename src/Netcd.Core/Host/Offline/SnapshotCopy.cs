@@ -16,7 +16,7 @@ internal sealed class SnapshotCopy(IDisk disk, string path, bool skipHashCheck)
     private const int SectorSize = 512;
     private const int BufferSize = 4 << 20;
 
-    /// <summary>Provides a thread that reads and hashes during the writes, or is null to use only the caller's.</summary>
+    /// <summary>Provides a thread that reads and hashes during the writes, unless it is null.</summary>
     public IWorld? World { get; init; }
 
     /// <summary>Copies. The caller syncs the copy, and can use the time until the disk has caught up.</summary>
