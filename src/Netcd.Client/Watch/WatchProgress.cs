@@ -8,11 +8,10 @@ namespace Netcd.Client.Watch;
 /// </summary>
 public sealed class WatchProgress
 {
-    private volatile Action? _ask;
     private volatile WatchSubscription? _watch;
 
-    /// <summary>When a member last responded while it served the watch.</summary>
-    internal DateTimeOffset LastContact => _watch?.LastContact ?? default;
+    /// <summary>Returns when a member last responded while it served the watch.</summary>
+    internal DateTimeOffset LastContact() => _watch?.LastContact ?? default;
 
     /// <summary>
     /// Requests a progress notification. It arrives in the watch's sequence as a response without events, after all
@@ -20,10 +19,9 @@ public sealed class WatchProgress
     /// </summary>
     public Task RequestAsync()
     {
-        _ask?.Invoke();
+        _watch?.RequestProgress();
         return Task.CompletedTask;
     }
 
-    internal void Attach(WatchStream stream, WatchSubscription watch) =>
-        (_watch, _ask) = (watch, () => stream.AskForProgress(watch));
+    internal void Attach(WatchSubscription watch) => _watch = watch;
 }
