@@ -1,52 +1,63 @@
-using Netcd.Protocol.Mvcc;
-using Netcd.Protocol.Rpc;
+using Google.Protobuf;
 
 namespace Netcd.Restoring;
 
-/// <summary>
-/// Recreates deleted keys. It reads all their values before it writes any, because the writes enlarge the database
-/// and can set off the compaction that discards those values.
-/// </summary>
-internal sealed class Restoration(BulkKv kv, ValueSpool values)
+/// <summary>Makes the writes of a plan in their order, and remembers which of them remain.</summary>
+/// <param name="kv">Makes the calls.</param>
+/// <param name="desired">The keys.</param>
+/// <param name="stages">The writes, in groups between which other clients get time to react.</param>
+internal sealed class Restoration(BulkKv kv, IDesiredKeys desired, IReadOnlyList<List<PlannedWrite>> stages)
 {
-    private readonly List<(Tombstone Key, long Offset)> _keys = [];
-
-    /// <summary>The number of keys whose write has an outcome.</summary>
+    /// <summary>The number of writes that have an outcome.</summary>
     public int Finished { get; private set; }
 
     /// <summary>The writes without an outcome. Some may have taken effect if a call has failed.</summary>
-    public IEnumerable<GuardedWrite> Remaining => _keys.Skip(Finished).Select(
-        item => new GuardedWrite(item.Key.Key, values.Read(item.Offset, item.Key.Size), item.Key.Lease, 0));
+    public IEnumerable<GuardedWrite> Remaining => stages.SelectMany(static stage => stage).Skip(Finished).Select(Load);
 
-    /// <summary>Reads the values that keys had before their deletion.</summary>
-    /// <exception cref="Rpc.RpcException">A call failed, or the values were compacted in the meantime.</exception>
-    /// <exception cref="IOException">The values do not fit the temporary directory.</exception>
-    public async Task ReadAsync(IEnumerable<Tombstone> keys, Action<int>? progress = null)
+    /// <summary>The keys that are deleted before they are replaced, so that watchers see their old value end.</summary>
+    public IReadOnlySet<ByteString> Recreated { get; init; } = new HashSet<ByteString>();
+
+    /// <summary>Waits between two stages.</summary>
+    public Func<Task> Pause { get; init; } = static () => Task.CompletedTask;
+
+    /// <summary>Makes all writes, and reports each outcome.</summary>
+    /// <exception cref="Rpc.RpcException">A call failed.</exception>
+    public async Task WriteAsync(Action<PlannedWrite, WriteOutcome> report)
     {
-        foreach (Tombstone[] batch in kv.Batches(keys, static gone => BulkKv.SizeOf(gone.Key.Length, gone.Size)))
+        foreach (List<PlannedWrite> stage in stages)
         {
-            KeyValue?[] last = await kv.ReadAsync(
-                [.. batch.Select(static gone => new RangeRequest { Key = gone.Key, Revision = gone.Revision - 1 })]);
-            _keys.AddRange(batch.Zip(last, (gone, pair) => (gone, values.Add(pair!.Value.Span))));
-            progress?.Invoke(_keys.Count);
+            await (Finished > 0 ? Pause() : Task.CompletedTask);
+            foreach (PlannedWrite[] batch in kv.Batches(stage, write => desired.SizeAt(write.Index)))
+            {
+                int next = 0;
+                await kv.WriteAsync(await PrepareAsync(batch), (_, outcome) =>
+                {
+                    Finished++;
+                    report(batch[next++], outcome);
+                });
+            }
         }
     }
 
-    /// <summary>Adds a key whose value is already in the spool.</summary>
-    public void Add(Tombstone key, long offset) => _keys.Add((key, offset));
+    private GuardedWrite Load(PlannedWrite write) =>
+        new(desired.KeyAt(write.Index), desired.ValueAt(write.Index), write.Lease, write.ModRevision);
 
-    /// <summary>Creates the next keys that were read, by default all of them, and reports each outcome.</summary>
-    /// <exception cref="Rpc.RpcException">A call failed.</exception>
-    public async Task WriteAsync(Action<GuardedWrite, WriteOutcome> report, int count = int.MaxValue)
+    /// <summary>A key that was to be replaced and is gone by now is created, because that overwrites nothing.</summary>
+    private async Task<GuardedWrite[]> PrepareAsync(PlannedWrite[] batch)
     {
-        IEnumerable<GuardedWrite> writes = Remaining.Take(count);
-        foreach (var batch in kv.Batches(writes, static w => BulkKv.SizeOf(w.Key.Length, w.Value!.Length)))
+        GuardedWrite[] writes = Array.ConvertAll(batch, Load);
+        if (Array.TrueForAll(writes, static write => write.ModRevision == 0))
         {
-            await kv.WriteAsync(batch, (write, outcome) =>
-            {
-                Finished++;
-                report(write, outcome);
-            });
+            return writes;
         }
+
+        foreach (GuardedWrite write in writes.Where(write => write.ModRevision != 0 && Recreated.Contains(write.Key)))
+        {
+            // If the key has changed, it stays, and its write reports the conflict.
+            await kv.TryCommitAsync([write with { Value = null }]);
+        }
+
+        long[] current = await kv.RevisionsAsync(writes.Select(static write => write.Key));
+        return [.. writes.Select((write, i) => current[i] == 0 ? write with { ModRevision = 0 } : write)];
     }
 }

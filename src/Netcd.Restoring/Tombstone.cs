@@ -6,13 +6,9 @@ namespace Netcd.Restoring;
 /// <param name="Key">The key.</param>
 /// <param name="Revision">The revision of the deletion.</param>
 /// <param name="Size">The length of the deleted value.</param>
-/// <param name="Lease">The lease to restore the key with, or 0.</param>
+/// <param name="Lease">The lease that the key had, or 0.</param>
 /// <param name="State">Whether the key can be restored.</param>
-internal sealed record Tombstone(ByteString Key, long Revision, int Size, long Lease, TombstoneState State)
-{
-    /// <summary>Whether Kubernetes would delete the restored object again.</summary>
-    public bool IsTerminating { get; init; }
-}
+internal sealed record Tombstone(ByteString Key, long Revision, int Size, long Lease, TombstoneState State);
 
 /// <summary>Whether a deleted key can be restored.</summary>
 internal enum TombstoneState

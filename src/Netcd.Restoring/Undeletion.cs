@@ -17,10 +17,7 @@ internal sealed class Undeletion(BulkKv kv)
         change.Kv.ModRevision,
         change.PrevKv?.Value.Length ?? 0,
         change.PrevKv?.Lease ?? 0,
-        change.PrevKv is null ? TombstoneState.Compacted : TombstoneState.Restorable)
-    {
-        IsTerminating = change.PrevKv is { } last && KubernetesDeletion.IsPending(last),
-    };
+        change.PrevKv is null ? TombstoneState.Compacted : TombstoneState.Restorable);
 
     /// <summary>Forgets a key.</summary>
     public void Remove(ByteString key) => _deleted.Remove(key);
@@ -46,8 +43,9 @@ internal sealed class Undeletion(BulkKv kv)
                 return gone with { State = current != 0 ? TombstoneState.Exists : TombstoneState.Compacted };
             }
 
-            (long lease, bool isExpired) = await leases.ResolveAsync(gone.Key, gone.Lease);
-            return gone with { Lease = lease, State = isExpired ? TombstoneState.Expired : gone.State };
+            return (await leases.ResolveAsync(gone.Key, gone.Lease)).IsExpired
+                ? gone with { State = TombstoneState.Expired }
+                : gone;
         }
     }
 }

@@ -59,6 +59,22 @@ public sealed class KeyTests : IAsyncLifetime
         Assert.Equal(410, (await _console.SendAsync("POST", call)).Status);
     }
 
+    [Theory]
+    [InlineData("k8s:enc:aescbc:v1:old:x", "aescbc:v1:old")]
+    [InlineData("""{"kind":"Secret","metadata":{"uid":"1","deletionTimestamp":"2026"}}""", "Terminating")]
+    public async Task An_object_that_would_do_harm_or_not_stay_is_not_restored(string value, string reason)
+    {
+        const string Key = "/registry/secrets/shop/a";
+        await _client.Kv.PutAsync("/registry/secrets/bank/a", value.Replace("old", "new"));
+        await _client.Kv.PutAsync(Key, value);
+        long revision = (await _client.Kv.DeleteAsync(Key)).Header.Revision;
+
+        var refusal = await _console.SendAsync("POST", $"restore?revision={revision}&prefix={Url("/registry/")}");
+
+        Assert.Contains(reason, refusal.Text);
+        Assert.Null(await _client.GetAsync(Key));
+    }
+
     [Fact]
     public async Task A_level_shows_folders_with_the_number_of_their_keys()
     {

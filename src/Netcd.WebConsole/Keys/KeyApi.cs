@@ -4,6 +4,7 @@ using Netcd.Client.Kv;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
 using Netcd.Restoring;
+using Netcd.Restoring.Kubernetes;
 using Netcd.Rpc;
 using Netcd.WebConsole.Answers;
 using Netcd.WebConsole.Cluster;
@@ -60,7 +61,7 @@ internal sealed class KeyApi(Viewer viewer)
         long lease = LeaseIds.Parse(request.Lease);
         if (request.IsRestore)
         {
-            await RequireRestorableAsync(ByteString.CopyFrom(key), lease, cancellation);
+            await RequireRestorableAsync(ByteString.CopyFrom(key), request.Value ?? [], lease, cancellation);
         }
 
         // Naming a lease needs the permission to write all of its keys, but leaving it as it is does not.
@@ -83,9 +84,15 @@ internal sealed class KeyApi(Viewer viewer)
         return answer.Succeeded ? new DeletedAnswer(answer.Header.Revision, answer.Responses[0].ResponseDeleteRange.Deleted) : null;
     }
 
-    private async Task RequireRestorableAsync(ByteString key, long lease, CancellationToken cancellation)
+    private async Task RequireRestorableAsync(ByteString key, byte[] value, long lease, CancellationToken cancellation)
     {
-        if ((await new LeaseRule(new BulkKv(viewer.Client, cancellation)).ResolveAsync(key, lease)).IsExpired)
+        var kv = new BulkKv(viewer.Client, cancellation);
+        using var past = new PastKeys(new(int.MaxValue));
+        past.Add(new() { Key = key, Value = ByteString.CopyFrom(value) });
+        var objects = new ObjectWrites(kv, past);
+        await objects.AddAsync([new PlannedWrite(0, lease, 0)]);
+        RestoreCall.RequireLasting(objects);
+        if ((await new LeaseRule(kv).ResolveAsync(key, lease)).IsExpired)
         {
             throw LeaseRule.IsLock(key, lease)
                 ? ConsoleException.Invalid(

@@ -5,6 +5,7 @@ using Netcd.Diagnosis.Checks;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
 using Netcd.Restoring;
+using Netcd.Restoring.Kubernetes;
 using Netcd.Rpc;
 using Netcd.WebConsole.Answers;
 using Netcd.WebConsole.Cluster;

@@ -1,9 +1,11 @@
 using System.Text.Json;
 using Netcd.Client.Kv;
 using Netcd.Diagnosis.Answers;
+using Netcd.Primitives;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
 using Netcd.Restoring;
+using Netcd.Restoring.Kubernetes;
 using Netcd.WebConsole.Http;
 using Netcd.WebConsole.Sessions;
 
@@ -29,31 +31,47 @@ internal static class RestoreCall
             throw Compacted();
         }
 
-        (int recreated, int expired) = (0, 0);
+        int restored = exchange.Method == "POST" ? 0 : keys[TombstoneState.Restorable].Count();
+        (int existing, int expired) = (keys[TombstoneState.Exists].Count(), keys[TombstoneState.Expired].Count());
         if (exchange.Method == "POST")
         {
-            await RestoreAsync(viewer, keys[TombstoneState.Restorable], (_, outcome) =>
+            await RestoreAsync(viewer, [.. keys[TombstoneState.Restorable]], outcome =>
             {
-                recreated += outcome == WriteOutcome.Conflict ? 1 : 0;
+                restored += outcome == WriteOutcome.Written ? 1 : 0;
+                existing += outcome == WriteOutcome.Conflict ? 1 : 0;
                 expired += outcome == WriteOutcome.LeaseExpired ? 1 : 0;
             });
         }
 
-        return new RestoreAnswer(
-            keys[TombstoneState.Restorable].Count() - recreated - expired,
-            keys[TombstoneState.Exists].Count() + recreated,
-            keys[TombstoneState.Expired].Count() + expired);
+        return new RestoreAnswer(restored, existing, expired);
+    }
+
+    /// <summary>Refuses Kubernetes objects that would harm their cluster, or that it would delete again.</summary>
+    /// <exception cref="ConsoleException">There is one.</exception>
+    public static void RequireLasting(ObjectWrites objects)
+    {
+        if (objects.Hazards is [var hazard, ..])
+        {
+            throw ConsoleException.Invalid(
+                $"Nothing was restored. {hazard.Object.Key.ToStringUtf8()}: {hazard.Problem}.", $"{hazard.Remedy}.");
+        }
+
+        if (objects.Objects.Values.FirstOrDefault(static item => item.IsTerminating) is { } marked)
+        {
+            throw ConsoleException.Invalid(
+                "The value is Terminating, so Kubernetes would delete it again. Nothing was restored.",
+                $"To restore it as it was before, run: etcdctl undelete {ShellText.Positional(marked.Key.Span)}");
+        }
     }
 
     // This continues if the page is closed, because after a compaction the spool has the only copy of the values.
-    private static async Task RestoreAsync(
-        Viewer viewer, IEnumerable<Tombstone> keys, Action<GuardedWrite, WriteOutcome> report)
+    private static async Task RestoreAsync(Viewer viewer, Tombstone[] keys, Action<WriteOutcome> report)
     {
-        using var values = new ValueSpool(MaxValueBytesInMemory);
-        var restoration = new Restoration(new BulkKv(viewer.Client), values);
+        var kv = new BulkKv(viewer.Client);
+        using var past = new PastKeys(new(MaxValueBytesInMemory));
         try
         {
-            await restoration.ReadAsync(keys);
+            await past.ReadAsync(kv, keys);
         }
         catch (IOException)
         {
@@ -61,10 +79,26 @@ internal static class RestoreCall
                 413,
                 "invalid",
                 "The deleted values do not fit the server's temporary directory, so nothing was restored.",
-                $"Run: etcdctl undelete --prefix --rev {keys.First().Revision} PREFIX");
+                $"Run: etcdctl undelete --prefix --rev {keys[0].Revision} PREFIX");
         }
 
-        await restoration.WriteAsync(report);
+        var objects = new ObjectWrites(kv, past);
+        await objects.AddAsync(await new RestorePlan(kv, past, (_, reason) =>
+            report(reason == Omission.Expired ? WriteOutcome.LeaseExpired : WriteOutcome.Conflict)).MakeAsync());
+        RequireLasting(objects);
+        TimeProvider clock = viewer.Client.Options.Clock;
+        List<PlannedWrite> written = [];
+        var restoration = new Restoration(kv, past, objects.Stages()) { Pause = () => objects.PauseAsync(clock) };
+        await restoration.WriteAsync((write, outcome) =>
+        {
+            written.AddRange(outcome == WriteOutcome.Written && objects.Objects.ContainsKey(write) ? [write] : []);
+            report(outcome);
+        });
+        if (await objects.CheckAsync(written, clock) is [var loss, ..])
+        {
+            throw ConsoleException.Invalid(
+                $"The restore did not last: {loss}.", "Run etcdctl undelete for that key, which names the cause.");
+        }
     }
 
     private static async Task CollectAsync(ConsoleExchange exchange, Viewer viewer, BulkKv kv, Undeletion undeletion)

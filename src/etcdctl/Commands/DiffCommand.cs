@@ -45,6 +45,7 @@ internal sealed class DiffCommand(CtlContext context, KeySelection selection, Ch
                 "from", "the older revision, or a time such as \"10 minutes ago\" or \"2026-03-01 14:30\" (local)"),
             Flag.Text("to", "the newer revision or time (0 means the newest revision)", "0"),
             KeySelection.NamespaceFlag,
+            KeySelection.ObjectFlag,
             .. BackupPast.Flags,
             ObjectText.Reveal,
         ],
@@ -69,6 +70,12 @@ internal sealed class DiffCommand(CtlContext context, KeySelection selection, Ch
             ? await CtlSession.OpenAsync(context, invocation, expectsRefusals: true)
             : CtlSession.Prepare(context, invocation);
         var printer = new ChangePrinter(context.Out, session.Printer.Format, "diff") { Objects = ObjectText.Of(flags) };
+        if (selection.Object is not null)
+        {
+            using var reader = new TimelineReader(backup is null ? session.Client : null, backup, selection);
+            selection = selection with { Only = await session.TryAsync(reader.RelatedKeysAsync()) };
+        }
+
         var command = new DiffCommand(context, selection, printer);
         string note = backup is not null
             ? await command.FromBackupAsync(backup, from, to)

@@ -1,11 +1,14 @@
 using Google.Protobuf;
 using Netcd.Backup.Catalog;
 using Netcd.CommandLine.Commands;
+using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Output;
 using Netcd.Etcdctl.Output;
 using Netcd.Etcdctl.Past;
 using Netcd.Etcdctl.Session;
 using Netcd.Primitives.GoText;
+using Netcd.Protocol.Mvcc;
+using Netcd.Restoring;
 
 namespace Netcd.Etcdctl.Commands;
 
@@ -19,7 +22,7 @@ internal static class HistoryCommands
     {
         Usage = "history [options] <key>",
         NeedsFullName = true,
-        Summary = "Shows the history of a key, newest change first",
+        Summary = "Shows the history of a key, prefix or Kubernetes object, newest change first",
         Description =
             """
             Each line shows the revision, the time (or - if it is not known), the kind of change and the value. To see a
@@ -28,28 +31,48 @@ internal static class HistoryCommands
             The cluster has no changes before its last compaction. Only netcd members know times, to about a second.
             With --backup, the command needs no server, and times are those of the recording. It exits with status 1 if
             it finds no change, or if the backup has a gap.
+            --prefix, --k8s-namespace and --k8s-object select keys as in `undelete`. Each line then ends with its key,
+            and only the changes of the selected object itself are shown in full.
 
               etcdctl history /app/limit --backup s3://bucket/prod
+              etcdctl history --k8s-namespace shop --k8s-object deploy/web
             """,
-        Flags = [.. BackupPast.Flags, ObjectText.Reveal],
+        Flags =
+        [
+            Flag.Switch("prefix", "show the changes of the keys that have the given prefix"),
+            KeySelection.NamespaceFlag,
+            KeySelection.ObjectFlag,
+            .. BackupPast.Flags,
+            ObjectText.Reveal,
+        ],
         Run = HistoryAsync,
     };
 
     private static async Task<int> HistoryAsync(CtlContext context, Invocation invocation)
     {
-        ByteString key = invocation.Arguments is [var argument]
-            ? KvArguments.BytesOf(argument)
-            : throw CommandException.BadArguments("history command needs one argument, the key");
+        KeySelection selection = KeySelection.Of(invocation, "history");
+        ByteString key = selection.Key;
         BackupPast? backup = BackupPast.Of(context, invocation);
         await using CtlSession session = backup is null
             ? await CtlSession.OpenAsync(context, invocation, expectsRefusals: true)
             : CtlSession.Prepare(context, invocation);
         var printer = new HistoryPrinter(context.Out, session.Printer.Format, ObjectText.Of(invocation.Flags));
         using var changes = new KeyChanges(key);
-        Chain? newest = backup is null ? null : await FromBackupAsync(backup, changes, printer);
-        if (backup is null)
+        Chain? newest = null;
+        if (selection.IsPrefix)
+        {
+            using var reader = new TimelineReader(backup is null ? session.Client : null, backup, selection);
+            await session.TryAsync(PrintSelectionAsync(reader, printer, isExact: backup is not null));
+            (newest, changes.CompactedAt) = (reader.Newest, reader.Timelines.CompactedAt);
+            changes.Gaps.AddRange(reader.Gaps);
+        }
+        else if (backup is null)
         {
             await session.TryAsync(FromClusterAsync(session, key, changes, printer));
+        }
+        else
+        {
+            newest = await FromBackupAsync(backup, changes, printer);
         }
 
         string[] gaps =
@@ -79,6 +102,25 @@ internal static class HistoryCommands
                 ExitCode.Error, $"the history is incomplete, because the backup has a gap: {string.Join("; ", gaps)}")
             : printer.Count > 0 ? ExitCode.Success
             : throw new CommandException(ExitCode.Error, $"no history for {GoQuote.Quote(key.ToStringUtf8())}{since}");
+    }
+
+    /// <summary>Prints the changes of several keys, and returns their number.</summary>
+    private static async Task<long> PrintSelectionAsync(TimelineReader reader, HistoryPrinter printer, bool isExact)
+    {
+        KeyTimelines timelines = reader.Timelines;
+        foreach ((ByteString key, long revision) in (await reader.RelatedKeysAsync())
+            .SelectMany(key => timelines.RevisionsOf(key).Select(revision => (Key: key, Revision: revision)))
+            .OrderByDescending(static change => change.Revision).ThenBy(static it => it.Key, KeySelection.KeyOrder))
+        {
+            KeyValue[] last = [.. timelines.NewestFirst(key, revision).Take(2)];
+            printer.PrintNamed(last[0], timelines.TimeOf(revision), isExact);
+            if (key == reader.Subject)
+            {
+                printer.PrintDifference(last.ElementAtOrDefault(1), last[0]);
+            }
+        }
+
+        return printer.Count;
     }
 
     /// <summary>Prints the changes, and returns their number.</summary>

@@ -3,12 +3,14 @@ using Netcd.Client;
 using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
+using Netcd.CommandLine.Output;
 using Netcd.Etcdctl.Output;
 using Netcd.Etcdctl.Session;
 using Netcd.Etcdctl.Transfer;
 using Netcd.Primitives.GoText;
 using Netcd.Protocol.Rpc;
 using Netcd.Restoring;
+using Netcd.Restoring.Kubernetes;
 using Netcd.Rpc;
 
 namespace Netcd.Etcdctl.Commands;
@@ -82,8 +84,9 @@ internal static class ImportCommand
         await using EtcdClient client = await BulkClient.ConnectAsync(session);
         using var aborted = new CancellationTokenSource(Timeout.InfiniteTimeSpan, context.Clock);
         var kv = new BulkKv(client, aborted.Token);
+        var objects = new ObjectWrites(kv, desired);
         (List<PlannedWrite> plan, long revision) = await session.TryAsync(
-            PlanAsync(context, kv, desired, options, report, undone),
+            PlanAsync(context, kv, desired, options, report, undone, objects),
             explain: static error => $"{error}. Nothing was imported");
         if (isDryRun)
         {
@@ -96,7 +99,7 @@ internal static class ImportCommand
             aborted.CancelAfter(InterruptGrace);
             interrupted.Cancel();
         });
-        var writer = new ImportWriter(context, kv, desired, report) { Interrupted = interrupted.Token };
+        var writer = new ImportWriter(context, kv, desired, objects, report) { Interrupted = interrupted.Token };
         Task<bool> writing = writer.WriteAsync(plan, client.Options.MaxSendBytes);
         try
         {
@@ -128,7 +131,7 @@ internal static class ImportCommand
     /// <summary>Returns the writes, and a revision that has the values which they discard, or else 0.</summary>
     private static async Task<(List<PlannedWrite>, long)> PlanAsync(
         CtlContext context, BulkKv kv, DesiredKeys desired, ImportOptions options, ImportReport report,
-        ByteString[]? undone)
+        ByteString[]? undone, ObjectWrites objects)
     {
         var guard = new PruneGuard(desired, options);
         if (undone is not null)
@@ -153,8 +156,23 @@ internal static class ImportCommand
         }
 
         var line = new ProgressLine(context, "compare");
-        List<PlannedWrite> plan =
-            await new ImportPlan(kv, desired, options, report).MakeAsync(done => line.ShowCount(done, desired.Count));
+        var planner = new RestorePlan(kv, desired, report.Omitted)
+        {
+            Overwrites = options.Overwrites,
+            IncludesExpired = options.IncludesExpired,
+            DeletesLeased = options.IsForced,
+            ReplacesLeases = options.UndoRevision > 0,
+            OnWrite = report.Planned,
+        };
+        List<PlannedWrite> plan = await planner.MakeAsync(done => line.ShowCount(done, desired.Count));
+        await objects.AddAsync(plan);
+        if (objects.Hazards is [var hazard, ..])
+        {
+            throw new CommandException(
+                ExitCode.InvalidInput,
+                $"cannot import {TerminalText.Printable(hazard.ToString())}. Nothing was imported");
+        }
+
         if (plan.TrueForAll(static write => write.ModRevision == 0))
         {
             return (plan, 0);

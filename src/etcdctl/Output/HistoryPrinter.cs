@@ -31,26 +31,35 @@ internal sealed class HistoryPrinter(TextOutput output, OutputFormat format, Obj
     /// <param name="isExact">Whether the time is exact enough to show its milliseconds.</param>
     public void Print(KeyValue pair, DateTimeOffset? time, bool isExact)
     {
-        if (_isJson)
+        if (!_isJson)
         {
-            ChangeAnswer change = pair.Version == 0
-                ? new(pair.ModRevision, "delete", null, 0, null)
-                : new(pair.ModRevision, "put", pair.Value.ToByteArray(), pair.Version, LeaseIds.ToText(pair.Lease));
-            output.Write(Count == 0 ? ChangePrinter.Start : ",");
-            output.Write(JsonProperties.BytesOf(change with { At = time?.ToUnixTimeMilliseconds() }).Span);
-        }
-        else
-        {
-            PrintObject(before: pair);
+            PrintDifference(pair, _object);
             _object = objects.LinesOf(pair.Value) is null ? null : pair;
-            string when = time is not { } known ? "-" : isExact ? BackupTime.Show(known) : $"{known.UtcDateTime:s}Z";
-            string kind = pair.Version switch { 0 => "deleted", 1 => "created", _ => "changed" };
-            string value = pair.Version == 0 || _object is not null ? "" : " " + Short(pair.Value);
-            output.Line($"{pair.ModRevision} {when} {kind}{value}");
         }
 
-        Count++;
-        Undated += time is null ? 1 : 0;
+        bool showsValue = !_isJson && pair.Version > 0 && _object is null;
+        PrintChange(pair, time, isExact, key: null, showsValue ? " " + Short(pair.Value) : "");
+    }
+
+    /// <summary>Prints a change of one of several keys, with its key in place of its value.</summary>
+    public void PrintNamed(KeyValue pair, DateTimeOffset? time, bool isExact) =>
+        PrintChange(pair, time, isExact, pair.Key, " " + TerminalText.Printable(pair.Key.ToStringUtf8()));
+
+    /// <summary>Prints how a Kubernetes object differs from the version before it, or else all of it.</summary>
+    public void PrintDifference(KeyValue? before, KeyValue? after)
+    {
+        if (_isJson || after is null || objects.LinesOf(after.Value) is not { } all)
+        {
+            return;
+        }
+
+        bool isPrevious = before?.CreateRevision == after.CreateRevision && before.Version == after.Version - 1;
+        IEnumerable<string> lines = (isPrevious ? objects.Compare(before!.Value, after.Value) : null)
+            ?? all.Select(line => $"{(after.Version == 1 ? '+' : ' ')} {line}");
+        foreach (string line in lines)
+        {
+            output.Line(line);
+        }
     }
 
     /// <summary>Completes the output.</summary>
@@ -59,7 +68,7 @@ internal sealed class HistoryPrinter(TextOutput output, OutputFormat format, Obj
     /// <param name="newest">The chain with which the backup ends, or null if the changes come from the cluster.</param>
     public void End(long compactedAt, bool isComplete, Chain? newest)
     {
-        PrintObject(before: null);
+        PrintDifference(before: null, _object);
         if (_isJson)
         {
             string end = newest is null
@@ -77,19 +86,25 @@ internal sealed class HistoryPrinter(TextOutput output, OutputFormat format, Obj
         return value.Length > LongestValue ? $"{text} … ({HumanBytes.Format((ulong)value.Length)})" : text;
     }
 
-    private void PrintObject(KeyValue? before)
+    private void PrintChange(KeyValue pair, DateTimeOffset? time, bool isExact, ByteString? key, string detail)
     {
-        if (_object is not { } after)
+        if (_isJson)
         {
-            return;
+            ChangeAnswer change = pair.Version == 0
+                ? new(pair.ModRevision, "delete", null, 0, null)
+                : new(pair.ModRevision, "put", pair.Value.ToByteArray(), pair.Version, LeaseIds.ToText(pair.Lease));
+            output.Write(Count == 0 ? ChangePrinter.Start : ",");
+            output.Write(key is null ? "{" : $"{{\"key\":\"{key.ToBase64()}\",");
+            output.Write(JsonProperties.BytesOf(change with { At = time?.ToUnixTimeMilliseconds() }).Span[1..]);
+        }
+        else
+        {
+            string when = time is not { } known ? "-" : isExact ? BackupTime.Show(known) : $"{known.UtcDateTime:s}Z";
+            string kind = pair.Version switch { 0 => "deleted", 1 => "created", _ => "changed" };
+            output.Line($"{pair.ModRevision} {when} {kind}{detail}");
         }
 
-        bool isPrevious = before?.CreateRevision == after.CreateRevision && before.Version == after.Version - 1;
-        IEnumerable<string> lines = (isPrevious ? objects.Compare(before!.Value, after.Value) : null)
-            ?? objects.LinesOf(after.Value)!.Select(line => $"{(after.Version == 1 ? '+' : ' ')} {line}");
-        foreach (string line in lines)
-        {
-            output.Line(line);
-        }
+        Count++;
+        Undated += time is null ? 1 : 0;
     }
 }

@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Netcd.Client;
 using Netcd.Diagnosis.Sharing;
 using Netcd.Protocol.Sharing;
-using Netcd.Restoring;
+using Netcd.Restoring.Kubernetes;
 
 namespace Netcd.Etcdctl.Past;
 

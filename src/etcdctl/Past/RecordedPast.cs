@@ -16,38 +16,32 @@ namespace Netcd.Etcdctl.Past;
 /// The past of a running cluster's keys, for a command that writes to it. It comes from a backup that is checked to
 /// belong to that cluster, and from the cluster's own history after the backup's end.
 /// </summary>
-internal sealed class RecordedPast : IChangeSink, IDisposable
+/// <param name="client">Makes the calls.</param>
+/// <param name="backup">The backup.</param>
+/// <param name="range">Has all keys that the sink wants.</param>
+/// <param name="sink">Receives the changes.</param>
+internal sealed class RecordedPast(EtcdClient client, BackupPast backup, KeyRange range, IChangeSink sink) : IChangeSink
 {
     private const int MaxWitnesses = 16;
 
     /// <summary>By default, a recorder uploads its changes every five seconds.</summary>
     private const int MaxWaitSeconds = 12;
 
-    private readonly EtcdClient _client;
-    private readonly BackupPast _backup;
-    private readonly KeySelection _selection;
-    private readonly KeyVersions _versions = new();
-    private readonly RecordedVersions _recorded;
-    private readonly List<KeyValue> _ofNamespace = [];
     private List<KeyValue> _witnesses = [];
     private Chain _newest = null!;
-
-    public RecordedPast(EtcdClient client, BackupPast backup, KeySelection selection)
-    {
-        (_client, _backup, _selection) = (client, backup, selection);
-        _recorded = new RecordedVersions(selection, _versions);
-    }
+    private long _beforeGap;
+    private (long Revision, DateTimeOffset Time)? _lastDated;
 
     /// <summary>The oldest revision whose state is known, or 0 if all are.</summary>
-    public long CompactedAt => _recorded.CompactedAt;
+    public long CompactedAt { get; private set; }
 
     /// <summary>Says why nothing is known before <see cref="CompactedAt"/>.</summary>
-    public string Beginning => (_recorded.BeforeGap > 0
-        ? $"the backup has a gap from revision {_recorded.BeforeGap + 1} to {CompactedAt}"
-        : $"the backup's changes begin at revision {CompactedAt}") + (IsCut ? $" ({_backup.Lack})" : "");
+    public string Beginning => (_beforeGap > 0
+        ? $"the backup has a gap from revision {_beforeGap + 1} to {CompactedAt}"
+        : $"the backup's changes begin at revision {CompactedAt}") + (IsCut ? $" ({backup.Lack})" : "");
 
     /// <summary>Whether changes were recorded, but their files or their key are lacking.</summary>
-    public bool IsCut => _backup.Lack is not null;
+    public bool IsCut => backup.Lack is not null;
 
     /// <summary>The first revision of the period that was asked for, or 0 if there was none.</summary>
     public long Since { get; private set; }
@@ -57,9 +51,6 @@ internal sealed class RecordedPast : IChangeSink, IDisposable
 
     /// <summary>Says why nothing is known after <see cref="End"/>, or is null if that is the present.</summary>
     public string? Ending { get; private set; }
-
-    /// <summary>The changes of the selected namespace's own object, newest first.</summary>
-    public IEnumerable<KeyValue> NamespaceChanges => Enumerable.Reverse(_ofNamespace);
 
     /// <summary>Reads from the nearest full copy that answers a question, and further back if needed.</summary>
     /// <param name="since">The period whose changes are needed, or null.</param>
@@ -79,8 +70,8 @@ internal sealed class RecordedPast : IChangeSink, IDisposable
             {
                 await FindNewestAsync(isOldEnough, waits: isFirst);
                 Since = since is null ? 0 : await RevisionAsync(since, now);
-                await ReadFromAsync(since is null ? _backup.ListedFrom?.Revision : Since - 1);
-                if (_backup.ListedFrom is null
+                await ReadFromAsync(since is null ? backup.ListedFrom?.Revision : Since - 1);
+                if (backup.ListedFrom is null
                     || (Ending is null && (since is null ? isEnough!() : CompactedAt < Since)))
                 {
                     return;
@@ -96,27 +87,6 @@ internal sealed class RecordedPast : IChangeSink, IDisposable
         }
     }
 
-    /// <summary>Returns the keys at a revision from <see cref="CompactedAt"/> to <see cref="End"/>.</summary>
-    public IEnumerable<KeyValue> StateAt(long revision) =>
-        from last in _versions.LastOfEachKey(v => IsKnown(v) && v.Revision <= revision, static _ => false)
-        where last.First is { IsDeletion: false }
-        select _versions.Load(last.First!.Value);
-
-    /// <summary>Returns the last deletion of each key, with the deleted value if that is known.</summary>
-    public IEnumerable<(Event Deletion, KeyVersion Value)> Deletions()
-    {
-        foreach (var last in _versions.LastOfEachKey(v => IsKnown(v) && v.IsDeletion, v => IsKnown(v) && !v.IsDeletion))
-        {
-            if (last.First is { } deletion)
-            {
-                KeyValue? previous = last.Second?.Position < deletion.Position ? Load(last.Second.Value) : null;
-                yield return (new Event { Kv = Load(deletion), PrevKv = previous }, last.Second.GetValueOrDefault());
-            }
-        }
-    }
-
-    public KeyValue Load(KeyVersion version) => _versions.Load(version);
-
     public bool Wants(ReadOnlySpan<byte> key)
     {
         foreach (KeyValue witness in _witnesses)
@@ -127,31 +97,24 @@ internal sealed class RecordedPast : IChangeSink, IDisposable
             }
         }
 
-        return _selection.Contains(key);
+        return sink.Wants(key);
     }
 
     public void Begin(long reached, long compactedAt)
     {
-        _recorded.Begin(reached, compactedAt);
-        _ofNamespace.Clear();
+        (_beforeGap, CompactedAt) = (reached, compactedAt);
+        sink.Begin(reached, compactedAt);
     }
 
     public void Add(KeyValue pair, DateTimeOffset? time)
     {
         _witnesses.Remove(pair);
-        if (_selection.Contains(pair.Key.Span))
+        _lastDated = time is { } at ? (pair.ModRevision, at) : _lastDated;
+        if (sink.Wants(pair.Key.Span))
         {
-            _recorded.Add(pair, time);
-        }
-
-        if (pair.Key == _selection.Namespace?.Key)
-        {
-            _ofNamespace.Add(pair);
+            sink.Add(pair, time);
         }
     }
-
-    /// <inheritdoc/>
-    public void Dispose() => _versions.Dispose();
 
     private static CommandException Foreign(string evidence) => new(
         ExitCode.Error,
@@ -177,10 +140,16 @@ internal sealed class RecordedPast : IChangeSink, IDisposable
         List<(long Offset, int Length)> recent = [];
         KeyPast live = await ScanClusterAsync(spool, recent);
         _witnesses = [.. now.Kvs.Where(pair => pair.ModRevision <= End)];
-        long reached = await _backup.ReadAsync(this, from);
+        bool hasWitness = _witnesses.Count > 0;
+        long reached = await backup.ReadAsync(this, from);
         if (_witnesses.Find(pair => pair.ModRevision <= reached) is { } unknown)
         {
             throw Foreign($"it lacks the change that the cluster made at revision {unknown.ModRevision}");
+        }
+
+        if (await new BackupClockCheck(client).FindMismatchAsync(_newest, _lastDated, hasWitness) is { } mismatch)
+        {
+            throw Foreign(mismatch);
         }
 
         if (reached < End)
@@ -191,7 +160,7 @@ internal sealed class RecordedPast : IChangeSink, IDisposable
 
         if (live.CompactedAt > 0)
         {
-            Ending = $"the backup ends at revision {End} ({_backup.Loss ?? BackupTime.Show(_newest.End)}), and the "
+            Ending = $"the backup ends at revision {End} ({backup.Loss ?? BackupTime.Show(_newest.End)}), and the "
                 + $"cluster has compacted its history up to revision {live.CompactedAt}";
             return;
         }
@@ -203,11 +172,11 @@ internal sealed class RecordedPast : IChangeSink, IDisposable
     /// <summary>Collects the cluster's own changes after <see cref="End"/>.</summary>
     private async Task<KeyPast> ScanClusterAsync(ValueSpool spool, List<(long Offset, int Length)> recent)
     {
-        var live = new KeyPast(_client);
+        var live = new KeyPast(client);
         recent.Clear();
-        await live.ScanAsync(_selection.Range, onlyDeletions: false, from: End + 1, take: change =>
+        await live.ScanAsync(range, onlyDeletions: false, from: End + 1, take: change =>
         {
-            if (_selection.Contains(change.Kv.Key.Span))
+            if (sink.Wants(change.Kv.Key.Span))
             {
                 recent.Add((spool.Add(change.Kv.ToByteArray()), change.Kv.CalculateSize()));
             }
@@ -218,21 +187,18 @@ internal sealed class RecordedPast : IChangeSink, IDisposable
     /// <summary>Returns the first revision of the period that <c>--since</c> names.</summary>
     private async Task<long> RevisionAsync(SinceArgument since, DateTimeOffset now) =>
         since.Revision > 0 || since.Age <= now - _newest.End
-            ? await since.RevisionAsync(_client)
-            : await _backup.RevisionAtAsync(since.Age < now - DateTimeOffset.UnixEpoch ? now - since.Age : default) + 1;
-
-    private bool IsKnown(KeyVersion version) => version.Position >= _recorded.Start;
+            ? await since.RevisionAsync(client)
+            : await backup.RevisionAtAsync(since.Age < now - DateTimeOffset.UnixEpoch ? now - since.Age : default) + 1;
 
     /// <summary>If the cluster has compacted changes that the backup lacks, they may be on their way to it.</summary>
     private async Task FindNewestAsync(Func<FullCopy, bool>? isOldEnough, bool waits)
     {
-        KeyRange range = _selection.Range;
         for (int waited = waits ? 0 : MaxWaitSeconds; ; waited++)
         {
-            _newest = await _backup.NewestAsync(isOldEnough);
+            _newest = await backup.NewestAsync(isOldEnough);
             try
             {
-                await _client.Kv.GetAsync(new RangeRequest
+                await client.Kv.GetAsync(new RangeRequest
                 {
                     Key = range.Start,
                     RangeEnd = range.End,
@@ -243,12 +209,12 @@ internal sealed class RecordedPast : IChangeSink, IDisposable
             }
             catch (RpcException e) when (e.Code == RpcStatusCode.OutOfRange)
             {
-                if (e.Message != EtcdError.Compacted.Message() || _backup.Loss is not null || waited == MaxWaitSeconds)
+                if (e.Message != EtcdError.Compacted.Message() || backup.Loss is not null || waited == MaxWaitSeconds)
                 {
                     return;
                 }
 
-                await Task.Delay(TimeSpan.FromSeconds(1), _client.Options.Clock);
+                await Task.Delay(TimeSpan.FromSeconds(1), client.Options.Clock);
             }
         }
     }
@@ -262,10 +228,10 @@ internal sealed class RecordedPast : IChangeSink, IDisposable
         }
         catch (RpcException e) when (e.Code == RpcStatusCode.PermissionDenied)
         {
-            return await GetAsync(_selection.Range);
+            return await GetAsync(range);
         }
 
-        Task<RangeResponse> GetAsync(KeyRange range) =>
-            _client.Kv.GetAsync(new RangeRequest { Key = range.Start, RangeEnd = range.End, Limit = MaxWitnesses });
+        Task<RangeResponse> GetAsync(KeyRange keys) =>
+            client.Kv.GetAsync(new RangeRequest { Key = keys.Start, RangeEnd = keys.End, Limit = MaxWitnesses });
     }
 }

@@ -9,16 +9,24 @@ internal sealed class RecordedVersions(KeySelection selection, KeyVersions versi
     /// <summary>The position from which the changes follow each other without a gap.</summary>
     public long Start { get; private set; }
 
-    /// <summary>The oldest revision whose state those changes show, or 0 if they begin with an empty cluster.</summary>
-    public long CompactedAt { get; private set; }
-
-    /// <summary>The last revision before a gap that ends at <see cref="CompactedAt"/>, or 0 if there is none.</summary>
-    public long BeforeGap { get; private set; }
-
     public bool Wants(ReadOnlySpan<byte> key) => selection.Contains(key);
 
-    public void Begin(long reached, long compactedAt) =>
-        (Start, BeforeGap, CompactedAt) = (versions.End, reached, compactedAt);
+    public void Begin(long reached, long compactedAt) => Start = versions.End;
 
     public void Add(KeyValue pair, DateTimeOffset? time) => versions.Add(pair);
+
+    /// <summary>Returns the last deletion of each key, with the deleted value if that is known.</summary>
+    public IEnumerable<(Event Deletion, KeyVersion Value)> Deletions()
+    {
+        foreach (var last in versions.LastOfEachKey(v => IsKnown(v) && v.IsDeletion, v => IsKnown(v) && !v.IsDeletion))
+        {
+            if (last.First is { } deletion)
+            {
+                KeyValue? value = last.Second?.Position < deletion.Position ? versions.Load(last.Second.Value) : null;
+                yield return (new() { Kv = versions.Load(deletion), PrevKv = value }, last.Second.GetValueOrDefault());
+            }
+        }
+    }
+
+    private bool IsKnown(KeyVersion version) => version.Position >= Start;
 }

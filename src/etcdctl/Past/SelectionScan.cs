@@ -1,9 +1,9 @@
 using Google.Protobuf;
 using Netcd.Client.Kv;
-using Netcd.Etcdctl.Transfer;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
 using Netcd.Restoring;
+using Netcd.Restoring.Kubernetes;
 
 namespace Netcd.Etcdctl.Past;
 
@@ -19,9 +19,20 @@ internal sealed class SelectionScan(BulkKv kv, KeySelection selection, long revi
     /// <summary>The number of keys, or 0 if it is not known.</summary>
     public long Total { get; private set; }
 
-    public IAsyncEnumerable<KeyValue> ReadAsync() => selection.Namespace is { } space
-        ? ReadNamespaceAsync(space).Where(pair => selection.Contains(pair.Key.Span))
+    public IAsyncEnumerable<KeyValue> ReadAsync() => selection.Only is { } keys ? ReadKeysAsync(keys)
+        : selection.Namespace is { } space ? ReadNamespaceAsync(space).Where(pair => selection.Contains(pair.Key.Span))
         : ReadPrefixAsync(selection.Key);
+
+    private async IAsyncEnumerable<KeyValue> ReadKeysAsync(IEnumerable<ByteString> keys)
+    {
+        foreach (ByteString key in keys.Order(KeySelection.KeyOrder))
+        {
+            if (await FirstAsync(key, ByteString.Empty) is { } pair)
+            {
+                yield return pair;
+            }
+        }
+    }
 
     private async IAsyncEnumerable<KeyValue> ReadPrefixAsync(ByteString prefix)
     {

@@ -8,7 +8,7 @@ using Netcd.Restoring;
 namespace Netcd.Etcdctl.Transfer;
 
 /// <summary>The state that an import asks for, checked and in key order. Only the keys are held in memory.</summary>
-internal sealed class DesiredKeys(ImportOptions options) : IDisposable
+internal sealed class DesiredKeys(ImportOptions options) : IDesiredKeys, IDisposable
 {
     private const int Deleted = -1;
     private const int MaxIgnoredKeys = 10_000;
@@ -44,7 +44,10 @@ internal sealed class DesiredKeys(ImportOptions options) : IDisposable
 
     public bool IsDeletion(int index) => _entries[index].Length == Deleted;
 
-    public long LeaseAt(int index) => _entries[index].Lease;
+    public long LeaseAt(int index) => IsDeletion(index) ? 0 : _entries[index].Lease;
+
+    /// <summary>Returns whether a key is to be deleted, and belongs to no running client.</summary>
+    public bool IsUnleasedDeletion(int index) => IsDeletion(index) && _entries[index].Lease == 0;
 
     public int LineAt(int index) => _entries[index].Line;
 

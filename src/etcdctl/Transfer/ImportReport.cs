@@ -20,13 +20,15 @@ internal sealed class ImportReport(ToolContext context, ChangePrinter printer, b
     /// <summary>The number of keys that were written, or that would be in a dry run.</summary>
     public long Written => _counts["created"] + _counts["changed"] + _counts["deleted"];
 
-    public void Kept(ByteString key) => Add("kept", key);
-
-    public void Unchanged() => Add("unchanged");
-
-    public void Different(ByteString key) => Add("different", key);
-
-    public void Skipped(ByteString key) => Add("skipped", key);
+    public void Omitted(ByteString key, Omission reason) => Add(
+        reason switch
+        {
+            Omission.Equal => "unchanged",
+            Omission.Different => "different",
+            Omission.Leased => "kept",
+            _ => "skipped",
+        },
+        reason == Omission.Equal ? null : key);
 
     /// <summary>Shows a planned write if this is a dry run.</summary>
     public void Planned(GuardedWrite write, KeyValue? current)

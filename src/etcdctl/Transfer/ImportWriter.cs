@@ -2,14 +2,17 @@ using System.Collections.Concurrent;
 using Google.Protobuf;
 using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Commands;
+using Netcd.CommandLine.Output;
 using Netcd.Primitives.GoText;
 using Netcd.Restoring;
+using Netcd.Restoring.Kubernetes;
 using Netcd.Rpc;
 
 namespace Netcd.Etcdctl.Transfer;
 
 /// <summary>Applies the plan of an import: in one transaction if the server accepts that, or else in batches.</summary>
-internal sealed class ImportWriter(ToolContext context, BulkKv kv, DesiredKeys desired, ImportReport report)
+internal sealed class ImportWriter(
+    ToolContext context, BulkKv kv, DesiredKeys desired, ObjectWrites objects, ImportReport report)
 {
     private const int ConcurrentWrites = 4;
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(5);
@@ -26,10 +29,21 @@ internal sealed class ImportWriter(ToolContext context, BulkKv kv, DesiredKeys d
     /// <summary>Stops the import between transactions, so that the outcome of each write is known.</summary>
     public CancellationToken Interrupted { get; init; }
 
-    /// <summary>Returns false if a conflict has canceled an atomic import.</summary>
+    /// <summary>Returns false if a conflict has canceled an atomic import, or an object did not stay.</summary>
     /// <exception cref="RpcException">A call failed. Some keys may have been written.</exception>
     /// <exception cref="CommandException">A key is too large for the server. Nothing was written.</exception>
     public async Task<bool> WriteAsync(List<PlannedWrite> plan, int maxRequestBytes)
+    {
+        bool isApplied = await ApplyAsync(plan, maxRequestBytes);
+        HashSet<ByteString> written = objects.HasControllers ? [.. _written] : [];
+        List<string> losses = await objects.CheckAsync(
+            [.. objects.Objects.Where(it => written.Contains(it.Value.Key)).Select(static it => it.Key)],
+            context.Clock);
+        losses.ForEach(loss => context.Warn($"{TerminalText.Printable(loss)} after it was imported."));
+        return isApplied && losses.Count == 0;
+    }
+
+    private async Task<bool> ApplyAsync(List<PlannedWrite> plan, int maxRequestBytes)
     {
         Interrupted.ThrowIfCancellationRequested();
         try
@@ -71,7 +85,10 @@ internal sealed class ImportWriter(ToolContext context, BulkKv kv, DesiredKeys d
     private async Task WriteInBatchesAsync(List<PlannedWrite> plan)
     {
         // The largest put goes first, so that a value above the server's limit stops the import before any change.
-        PlannedWrite largest = plan.MaxBy(write => (!desired.IsDeletion(write.Index), SizeOf(write)));
+        // An object that needs others must wait for its stage.
+        List<List<PlannedWrite>> ordered = objects.Stages();
+        PlannedWrite largest = (ordered.Find(stage => stage.Exists(IsPut)) ?? plan)
+            .MaxBy(write => (IsPut(write), SizeOf(write)));
         try
         {
             await kv.WriteAsync([Load(largest)], Record);
@@ -92,10 +109,20 @@ internal sealed class ImportWriter(ToolContext context, BulkKv kv, DesiredKeys d
         long logged = 0;
 
         // Deletions come last, so that an interrupted import has not removed a key before its replacement exists.
-        foreach (bool deletes in (bool[])[false, true])
+        IEnumerable<PlannedWrite>[] stages =
+        [
+            .. ordered.Select(stage => stage.Where(IsPut)),
+            plan.Where(write => desired.IsDeletion(write.Index)),
+        ];
+        foreach ((int index, IEnumerable<PlannedWrite> stage) in stages.Index())
         {
+            if (index > 0 && stage.Any())
+            {
+                await objects.PauseAsync(context.Clock, cancellation: Interrupted);
+            }
+
             await Parallel.ForEachAsync(
-                kv.Batches(plan.Where(write => write != largest && desired.IsDeletion(write.Index) == deletes), SizeOf),
+                kv.Batches(stage.Where(write => write != largest), SizeOf),
                 new ParallelOptions { MaxDegreeOfParallelism = ConcurrentWrites, CancellationToken = Interrupted },
                 async (batch, _) =>
                 {
@@ -109,6 +136,8 @@ internal sealed class ImportWriter(ToolContext context, BulkKv kv, DesiredKeys d
                 });
         }
     }
+
+    private bool IsPut(PlannedWrite write) => !desired.IsDeletion(write.Index);
 
     private int SizeOf(PlannedWrite write) => desired.SizeAt(write.Index);
 

@@ -14,8 +14,7 @@ internal sealed class PruneGuard(DesiredKeys desired, ImportOptions options)
 
     private IEnumerable<ByteString> Imported => Indexes.Where(i => !desired.IsDeletion(i)).Select(desired.KeyAt);
 
-    private IEnumerable<ByteString> Deleted =>
-        Indexes.Where(i => desired.IsDeletion(i) && desired.LeaseAt(i) == 0).Select(desired.KeyAt);
+    private IEnumerable<ByteString> Deleted => Indexes.Where(desired.IsUnleasedDeletion).Select(desired.KeyAt);
 
     /// <summary>Checks the import, after the surplus keys were added to it.</summary>
     /// <exception cref="CommandException">It looks like a slip.</exception>

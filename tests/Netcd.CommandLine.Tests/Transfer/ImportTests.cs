@@ -6,6 +6,7 @@ using Netcd.CommandLine.Tests.Scripting;
 using Netcd.Etcdctl.Output;
 using Netcd.Etcdctl.Transfer;
 using Netcd.Restoring;
+using Netcd.Restoring.Kubernetes;
 using Netcd.TestSupport;
 using static Netcd.CommandLine.Tests.Transfer.TransferServer;
 
@@ -101,10 +102,12 @@ public sealed class ImportTests(TransferServer server)
         using var desired = new DesiredKeys(options);
         desired.Load(new MemoryStream(Encoding.UTF8.GetBytes(input)), isPipe: false, static _ => { });
         await server.Client.Kv.PutAsync(prefix + "2", "old");
-        List<PlannedWrite> plan = await new ImportPlan(kv, desired, options, report).MakeAsync(static _ => { });
+        List<PlannedWrite> plan = await new RestorePlan(kv, desired, report.Omitted) { Overwrites = true }.MakeAsync();
+        var objects = new ObjectWrites(kv, desired);
+        await objects.AddAsync(plan);
 
         await server.Client.Kv.PutAsync(prefix + "2", "concurrent");
-        await new ImportWriter(context, kv, desired, report).WriteAsync(plan, 2 << 20);
+        await new ImportWriter(context, kv, desired, objects, report).WriteAsync(plan, 2 << 20);
 
         Assert.Equal((1, $"conflicting {prefix}2\n"), (report.Finish(), Encoding.UTF8.GetString(output.ToArray())));
         Assert.Contains("2=concurrent", await server.ContentAsync(prefix));

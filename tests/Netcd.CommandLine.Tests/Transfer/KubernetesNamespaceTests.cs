@@ -66,7 +66,6 @@ public sealed class KubernetesNamespaceTests
             ("pods/shop/p", Object("p", ""","ownerReferences":[{"uid":"d"}]""")),
             ("pods/shop/ending", Object("e", Marked)),
             ("things/shop/d", Object("d")),
-            ("things/shop/obsolete", Object("o")),
             ("events/shop/e", Object("v")),
             ("leases/shop/l", Object("l", spec: """{"renewTime":"2020-01-01T00:00:00Z","leaseDurationSeconds":15}""")),
             ("services/specs/shop/web", Object("s", spec: Service)),
@@ -75,7 +74,6 @@ public sealed class KubernetesNamespaceTests
             await server.PutAsync("/registry/" + key, value);
         }
 
-        await server.Client.Kv.DeleteAsync("/registry/things/shop/obsolete");
         await server.PutAsync(Own, Object("ns", Marked));
         await server.PutAsync("/registry/things/shop/d", Object("d", Marked));
         Assert.Contains("still Terminating", (await server.RunAsync(Undelete)).Error);
@@ -92,23 +90,24 @@ public sealed class KubernetesNamespaceTests
         Assert.Matches(
             "address 10.0.0.7 now belongs to /registry/services/specs/other/web.*node port 30007", run.Error);
         Assert.DoesNotContain("deletionTimestamp", (await server.RunAsync("export", "/registry/")).Output);
+        await server.Client.Kv.DeleteAsync("/registry/services/specs/other/web");
+        Assert.Equal(
+            "/registry/services/specs/shop/web\n", (await server.RunAsync([.. Undelete, .. server.Backup])).Output);
         Assert.Contains("already undone", (await server.RunAsync([.. Undelete, .. server.Backup])).Error);
-        await TransferServer.FollowAdviceAsync(run);
-        Assert.StartsWith("Exported 0 keys", (await server.RunAsync("export", "--k8s-namespace=shop")).Error);
     }
 
     [LinuxFact]
-    public async Task An_encrypted_namespace_needs_the_revision_at_which_its_deletion_began()
+    public async Task An_encrypted_namespace_that_has_changed_may_be_Terminating()
     {
         await using BackedUpServer server = await BackedUpServer.StartAsync();
         await server.PutAsync(Own, "k8s:enc:active");
         long began = await server.PutAsync(Own, "k8s:enc:marked");
-        Assert.Contains("may still be Terminating", (await server.RunAsync([.. Undelete, $"--since={began}"])).Error);
+        await server.PutAsync("/registry/secrets/shop/a", "k8s:enc:secret");
+        long later = await server.PutAsync(Own, "k8s:enc:marked again");
+        await server.Client.Kv.DeleteAsync("/registry/secrets/shop/a");
+        Assert.Contains("may still be Terminating", (await server.RunAsync([.. Undelete, $"--since={later}"])).Error);
         await server.Client.Kv.DeleteAsync(Own);
 
-        ToolRun refused = await server.RunAsync(Undelete);
-
-        Assert.Matches("is encrypted.*--since", refused.Error);
         Assert.Equal(0, (await server.RunAsync([.. Undelete, $"--since={began}"])).ExitCode);
         Assert.Equal("k8s:enc:active\n", (await server.RunAsync("get", Own, "--print-value-only")).Output);
     }

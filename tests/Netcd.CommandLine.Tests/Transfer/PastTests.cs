@@ -170,6 +170,26 @@ public sealed class PastTests
         Assert.Equal("", (await server.RunAsync("get", "key")).Output);
     }
 
+    [LinuxFact]
+    public async Task A_backup_that_had_a_revision_before_the_member_started_is_that_of_a_twin()
+    {
+        await using BackedUpServer server = await BackedUpServer.StartAsync();
+        await server.PutAsync("key", "v");
+        await server.RecordedAsync();
+        Chain own = server.Chains[^1];
+        TimeSpan hour = TimeSpan.FromHours(1);
+        Chain twin = own with
+        {
+            Copy = own.Copy with { Time = own.Copy.Time - hour },
+            Segments = [.. own.Segments.Select(segment => segment with { To = segment.To - hour })],
+        };
+        var check = new BackupClockCheck(server.Client);
+
+        Assert.Null(await check.FindMismatchAsync(own, (2, own.End), hasWitness: true));
+        Assert.NotNull(await check.FindMismatchAsync(twin, null, hasWitness: false));
+        Assert.NotNull(await check.FindMismatchAsync(own, (2, own.End + hour), hasWitness: true));
+    }
+
     [Fact]
     public void Versions_that_exceed_the_memory_are_merged_by_key()
     {

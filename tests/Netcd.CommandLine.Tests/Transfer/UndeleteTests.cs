@@ -37,28 +37,57 @@ public sealed class UndeleteTests(TransferServer server)
 
     [LinuxTheory]
     [InlineData("k8s\0\u0012\u0005\n\u0003\n\u0001a", "k8s\0\u0012\t\n\u0007\n\u0001aJ\u0002\b\u0001")]
-    [InlineData("""{"metadata":{"deletionTimestamp":null}}""", """{"metadata":{"deletionTimestamp":"2026"}}""")]
-    public async Task A_terminating_object_comes_with_the_command_for_its_earlier_value(string active, string marked)
+    [InlineData(
+        """{"kind":"A","metadata":{"uid":"1"}}""", """{"kind":"A","metadata":{"uid":"1","deletionTimestamp":"2"}}""")]
+    public async Task An_object_returns_as_it_was_before_it_was_Terminating(string active, string marked)
     {
-        const string Key = "/registry/namespaces/shop";
+        string key = $"/marked{active.Length}/namespaces/shop";
         foreach (string value in (string[])[active, marked, marked])
         {
-            await server.Client.Kv.PutAsync(Key, value);
+            await server.Client.Kv.PutAsync(key, value);
         }
 
-        await server.Client.Kv.DeleteAsync(Key);
-        ToolRun run = await server.RunAsync("undelete", Key);
+        await server.Client.Kv.DeleteAsync(key);
+        ToolRun run = await server.RunAsync("undelete", key);
 
-        Assert.Contains("is Terminating", run.Error);
+        Assert.Equal((0, "=" + active), (run.ExitCode, await server.ContentAsync(key)));
+    }
+
+    [LinuxFact]
+    public async Task JSON_that_only_resembles_an_object_is_an_ordinary_value()
+    {
+        const string Value = """{"kind":"A","metadata":{"deletionTimestamp":"2026"}}""";
+        await server.Client.Kv.PutAsync("/registry/lookalike/a", Value);
+        await server.Client.Kv.DeleteAsync("/registry/lookalike/a");
+
+        Assert.Equal(0, (await server.RunAsync("undelete", "--prefix", "/registry/lookalike/")).ExitCode);
+        Assert.Equal("a=" + Value, await server.ContentAsync("/registry/lookalike/"));
+    }
+
+    [LinuxFact]
+    public async Task Overwrite_returns_changed_keys_to_the_moment_and_keeps_newer_ones()
+    {
+        await server.ImportAsync(Lines("edited/a=1", "edited/b=1", "edited/c=1"));
+        long first = (await server.Client.Kv.PutAsync("edited/a", "2")).Header.Revision;
+        await server.Client.Kv.PutAsync("edited/a", "3");
+        await server.Client.Kv.DeleteAsync("edited/b");
+        await server.Client.Kv.PutAsync("edited/d", "new");
+
+        ToolRun ambiguous = await server.RunAsync("undelete", "--prefix", "edited/", "--overwrite");
+        Assert.Matches($"(?s)--since={first + 2} .*1 deleted.*--since={first} .*Nothing was", ambiguous.Error);
+        Assert.Equal(0, (await server.RunAsync("undelete", "edited/a", "--overwrite")).ExitCode);
+        Assert.Equal("a=2 c=1 d=new", await server.ContentAsync("edited/"));
+
+        ToolRun run = await server.RunAsync("undelete", "--prefix", "edited/", "--overwrite", $"--since={first}");
+        Assert.Equal((0, "a=1 b=1 c=1 d=new"), (run.ExitCode, await server.ContentAsync("edited/")));
         await FollowAdviceAsync(run);
-        Assert.Equal("=" + active, await server.ContentAsync(Key));
-        await server.Client.Kv.DeleteAsync(Key);
-        Assert.Equal("", (await server.RunAsync("undelete", Key)).Error);
+        Assert.Equal("a=2 c=1 d=new", await server.ContentAsync("edited/"));
     }
 
     [LinuxTheory]
     [InlineData("10m")]
     [InlineData("2 days ago")]
+    [InlineData("2020-03-01 10:05")]
     public async Task Since_takes_an_age_and_keys_that_exist_again_are_named(string age)
     {
         await server.ImportAsync(Lines($"{age}/a=1", $"{age}/b=2"));

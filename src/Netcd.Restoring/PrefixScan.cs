@@ -2,10 +2,9 @@ using Google.Protobuf;
 using Netcd.Client.Kv;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
-using Netcd.Restoring;
 using Netcd.Rpc;
 
-namespace Netcd.Etcdctl.Transfer;
+namespace Netcd.Restoring;
 
 /// <summary>Reads the keys with a prefix at one revision, in pages that adapt to the size of the values.</summary>
 /// <param name="kv">Makes the calls.</param>

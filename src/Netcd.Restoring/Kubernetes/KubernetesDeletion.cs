@@ -1,7 +1,7 @@
 using Netcd.Primitives.Protobuf;
 using Netcd.Protocol.Mvcc;
 
-namespace Netcd.Restoring;
+namespace Netcd.Restoring.Kubernetes;
 
 /// <summary>
 /// Recognizes an object that Kubernetes was deleting. Namespaces, pods and objects with finalizers get a deletion
