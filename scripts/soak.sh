@@ -24,7 +24,7 @@
 #   upgrade    upgrades a cluster from the previous release under load, and takes it back (needs the git history)
 #   chart      takes the Helm chart through its life under load, with a real API server and simulated pods (needs root)
 #   space      writes 20 times the quota through a real API server, with a member down for a while (needs root)
-#   undo       restores a deleted namespace with 500 objects from a backup, under a real API server (needs root)
+#   undo       undoes 100 fresh mishaps under a real API server and all its default controllers (needs root)
 #   replay     replays a real API server's writes to etcd with `etcdutl replay`, also with planted bugs (needs root)
 #   tenants    checks for ten minutes that quotas protect one tenant from another
 #   certificates  compares 100,000 chains with Go, and removes each check of the verifier (needs micromamba)
@@ -160,7 +160,7 @@ soak_space() {
 }
 
 soak_undo() {
-  prepare_kubernetes && tests/chart/deleted_namespace.py
+  prepare_kubernetes && install_helm && tests/chart/undo.py
 }
 
 soak_replay() {
