@@ -62,7 +62,8 @@ internal sealed class GarbageCollector
         from item in _written
         from reference in item.Owners
         let owner = _deleted.Find(item, reference)
-        where owner is not null && _restored.Find(item, reference) is null && !owner.IsSameAs(_history.At(owner.Key))
+        where owner is not null && _restored.Find(item, reference) is null
+            && !_history.LossesOf(owner.Key).Exists(loss => loss.Before == owner && _history.IsUndone(loss))
         select (item, owner);
 
     /// <summary>Returns the objects that would be deleted, now or later, unless the collector restarts.</summary>

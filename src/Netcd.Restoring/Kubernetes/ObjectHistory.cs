@@ -42,8 +42,14 @@ internal sealed class ObjectHistory(KeyTimelines timelines, KubernetesRoot? root
         return losses;
     }
 
-    /// <summary>Returns whether the object is back, and not being deleted.</summary>
-    public bool IsUndone(Loss loss) => At(loss.Key) is { IsTerminating: false } now && now.IsSameAs(loss.Before);
+    /// <summary>
+    /// Returns whether the object is back, and not being deleted. The last value of an encrypted one may have been
+    /// Terminating, so any of its values counts.
+    /// </summary>
+    public bool IsUndone(Loss loss) => At(loss.Key) is { IsTerminating: false } now && (now.IsEncrypted
+        ? timelines.NewestFirst(loss.Key, loss.End - 1).TakeWhile(static pair => pair.Version > 0)
+            .Any(pair => now.IsSameAs(Read(pair)))
+        : now.IsSameAs(loss.Before));
 
     private Loss LossEndingAt(ByteString key, long end)
     {

@@ -132,7 +132,8 @@ internal sealed class MomentUndo : IDisposable
 
     /// <summary>
     /// Returns the owners that are replaced by an earlier object. The garbage collector removes their present
-    /// dependents, such as the pods of a second Deployment, only if it sees a deletion.
+    /// dependents, such as the pods of a second Deployment, only if it sees a deletion. The controller of a
+    /// Service replaces its EndpointSlices itself, and may lose track of one if the Service is deleted.
     /// </summary>
     private IEnumerable<ByteString> ReplacedOwners(long moment)
     {
@@ -145,8 +146,10 @@ internal sealed class MomentUndo : IDisposable
                from owner in _history.At(key)?.Owners ?? []
                select owner.Uid,
         ];
-        return written.Where(item => _history.At(item.Key)?.Uid is { } uid && uid != item.Uid && owners.Contains(uid))
-            .Select(static item => item.Key);
+        return from item in written
+               where item.Path.Resource != BuiltInResource.Services
+               where _history.At(item.Key)?.Uid is { } uid && uid != item.Uid && owners.Contains(uid)
+               select item.Key;
     }
 
     /// <summary>A deletion that was under way may have reached objects that were still equal in the plan.</summary>
@@ -173,9 +176,9 @@ internal sealed class MomentUndo : IDisposable
             ? $"another client wrote {_writer.Conflicts.Count} of the {Noun} meanwhile. To replace them, run:"
                 + _request.Command(start, overwrites: true)
         : _different.Count > 0
-            ? $"{_different.Count} {Noun} differ from their earlier state, which `etcdctl diff --from={start - 1}` "
-                + $"shows. To restore them too, run:{_request.Command(start, overwrites: true)}"
-        : refusals?.Incomplete > 0 ? $"{refusals.Incomplete} {Noun} are not back; the lines above say why"
+            ? $"{_different.Count} of the {Noun} still differ, as `etcdctl diff --from={start - 1}` shows. "
+                + $"To restore them too, run:{_request.Command(start, overwrites: true)}"
+        : refusals?.Incomplete > 0 ? $"{refusals.Incomplete} of the {Noun} are not back; the lines above say why"
         : _reader.Recorded?.Ending is { } ending && !_request.IsNamed && _request.Since is not null
             ? $"{ending}, so later deletions were not restored"
         : state.Compacted > 0
@@ -193,7 +196,7 @@ internal sealed class MomentUndo : IDisposable
                 + $"of revision {moment}."
                 + (_equal.Count + _different.Count == 0
                     ? ""
-                    : $" {_equal.Count} are equal, and {_different.Count} different."),
+                    : $" Equal: {_equal.Count}. Different: {_different.Count}."),
             _writer.Expired == 0 ? null : "To restore the skipped keys too, add --include-expired.",
             moment >= _reader.Timelines.CompactedAt ? null
                 : $"Keys deleted before the compaction at revision {_reader.Timelines.CompactedAt} cannot be found.",

@@ -82,7 +82,7 @@ public sealed class KubernetesUndoTests(TransferServer server) : IClassFixture<T
         ToolRun run = await UndeleteAsync();
 
         Assert.Equal(1, run.ExitCode);
-        Assert.Matches("^Different: .*/disk: .*\nDifferent: .*/login: .*\nRestored 0 of 4 .* 2 are equal", run.Error);
+        Assert.Matches("^Different: .*/disk: .*\nDifferent: .*/login: .*\nRestored 0 of 4 .* Equal: 2", run.Error);
         await FollowAdviceAsync(run);
         Assert.Equal(before, await server.ContentAsync(_root));
     }
@@ -97,6 +97,20 @@ public sealed class KubernetesUndoTests(TransferServer server) : IClassFixture<T
         Assert.Equal((1, ""), (run.ExitCode, await server.ContentAsync(_root)));
         await FollowAdviceAsync(run);
         Assert.Contains("secrets/shop/b", await server.ContentAsync(_root));
+    }
+
+    [LinuxFact]
+    public async Task A_dependent_follows_an_encrypted_owner_that_is_already_back()
+    {
+        const string Owner = "configmaps/shop/a", Dependent = "things/shop/b";
+        await PutAsync((Owner, "k8s:enc:aescbc:v1:key:active"), (Dependent, Object("b").OwnedBy("a ConfigMap")));
+        string since = $"--since={await server.RevisionAsync() + 1}", before = await server.ContentAsync(_root);
+        await PutAsync((Owner, "k8s:enc:aescbc:v1:key:marked"), (Dependent, Object("b")));
+        await DeleteAsync(Owner);
+
+        await FollowAdviceAsync(await UndeleteAsync("--k8s-object=cm/a", since));
+
+        Assert.Equal(before, await server.ContentAsync(_root));
     }
 
     [LinuxFact]
