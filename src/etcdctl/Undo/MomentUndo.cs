@@ -107,7 +107,8 @@ internal sealed class MomentUndo : IDisposable
     private bool IsEquivalent(KeyValue current, ByteString value)
     {
         (StoredObject now, StoredObject earlier) = (_history.Read(current), new(_reader.Root, current.Key, value));
-        return (earlier.IsGenerated && current.Key != _reader.Subject && !now.IsTerminating)
+        return (earlier.IsGenerated && current.Key != _reader.Subject
+                && now is { IsGenerated: true, IsTerminating: false })
             || (now.Content == earlier.Content
                 && (now.IsSameAs(earlier) || !(_request.Overwrites || earlier.Volume is not null)));
     }

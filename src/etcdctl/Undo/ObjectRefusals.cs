@@ -106,7 +106,7 @@ internal sealed class ObjectRefusals(
 
     /// <summary>In a namespace that exists, the controllers make these before the old ones could be written.</summary>
     private async Task<bool> IsReplacedByControllerAsync(StoredObject item) =>
-        item is { IsGenerated: true, IsEncrypted: false }
+        item is { IsGenerated: true, IsEncrypted: false } && history.At(item.Key)?.IsGenerated != false
         && item.Path.Resource is "pods" or "endpointslices" or BuiltInResource.Endpoints
         && !(Selected.Contains(item.Key) && request.Selection is { IsPrefix: false } or { Object: not null })
         && await ReadAsync(new(BuiltInResource.Namespaces, "", item.Path.Namespace)) is not null;

@@ -114,6 +114,20 @@ public sealed class KubernetesUndoTests(TransferServer server) : IClassFixture<T
     }
 
     [LinuxFact]
+    public async Task An_orphaned_slice_gets_its_Service_back()
+    {
+        const string Service = "services/specs/shop/web", Slice = "endpointslices/shop/web-1";
+        await PutAsync((Shop, Object("ns")), (Service, Object("web")), (Slice, Object("s").OwnedBy("web Service")));
+        string before = await server.ContentAsync(_root);
+        await PutAsync((Service, Object("web").Marked()), (Slice, Object("s")));
+        await DeleteAsync(Service);
+
+        await FollowAdviceAsync(await UndeleteAsync("--k8s-object=svc/web"));
+
+        Assert.Equal(before, await server.ContentAsync(_root));
+    }
+
+    [LinuxFact]
     public async Task A_claim_that_is_still_Terminating_is_rescued_on_request()
     {
         const string Claim = "persistentvolumeclaims/shop/disk";
