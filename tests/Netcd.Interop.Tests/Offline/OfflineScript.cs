@@ -41,8 +41,10 @@ internal static partial class OfflineScript
         string[] words = line.Replace("${TMP}", folder.Path, StringComparison.Ordinal).Split(' ', StringSplitOptions.RemoveEmptyEntries);
         if (words[0] == "?")
         {
+            // netcd adds a cache that etcd ignores.
             return !Directory.Exists(words[1]) ? "no such folder" : string.Join('\n', Directory.EnumerateFileSystemEntries(words[1], "*", SearchOption.AllDirectories)
-                .Select(path => Path.GetRelativePath(words[1], path)).Order(StringComparer.Ordinal));
+                .Select(path => Path.GetRelativePath(words[1], path)).Except(["member/page-checksums"])
+                .Order(StringComparer.Ordinal));
         }
 
         CommandResult result = tool(words[1..]);
