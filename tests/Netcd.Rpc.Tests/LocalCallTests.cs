@@ -154,7 +154,8 @@ public sealed class LocalCallTests
     public async Task Call_ends_at_its_deadline(int milliseconds)
     {
         await using TestServer server = await TestServer.StartAsync(table => table.Unary(Method, WaitAsync));
-        using LocalCall call = Channel(server).Open(Method, new() { Timeout = TimeSpan.FromMilliseconds(milliseconds) });
+        var timeout = TimeSpan.FromMilliseconds(milliseconds);
+        using LocalCall call = Channel(server).Open(Method, new() { Timeout = timeout });
         await call.WriteAsync(default, isLast: true);
 
         RpcException error = await Assert.ThrowsAsync<RpcException>(async () => await call.BeginMessageAsync());
@@ -167,7 +168,8 @@ public sealed class LocalCallTests
     {
         await using TestServer server = await TestServer.StartAsync(table => table.Unary(Method, (call, _) =>
         {
-            call.Fail(RpcStatusCode.Aborted, $"{call.Path} {call.Credentials} {call.GetMetadata("a")} {call.HasDeadline}");
+            string seen = $"{call.Path} {call.Credentials} {call.GetMetadata("a")} {call.HasDeadline}";
+            call.Fail(RpcStatusCode.Aborted, seen);
             return default;
         }));
         KeyValuePair<string, string>[] metadata =

@@ -37,7 +37,7 @@ public sealed class VerdictTests
     }
 
     [Theory]
-    [InlineData(4, "have not taken over themselves")]
+    [InlineData(4, "unless the missing members have taken over themselves")]
     [InlineData(3, "--take-over-accept-loss")]
     public void Lost_quorum_names_the_takeover_and_its_price(int total, string price)
     {
