@@ -19,6 +19,9 @@ internal sealed class BlockFile(IDiskFile file) : IDisposable
     /// <summary>Bytes written or read so far.</summary>
     public long Position { get; private set; }
 
+    /// <summary>Whether all blocks have been read.</summary>
+    public bool IsAtEnd => Position >= file.Length;
+
     /// <summary>
     /// Appends a block and syncs it, so that a sync of another file never waits for more than one block.
     /// </summary>

@@ -82,6 +82,35 @@ public class CheckpointTests
     }
 
     [Fact]
+    public void A_file_of_many_parts_is_loaded_whole_or_not_at_all()
+    {
+        using var fixture = new StoreFixture(options: Options);
+        var random = new Random(1);
+        byte[] tail = new byte[3000];
+        for (int i = 0; i < 5000; i++)
+        {
+            // Random tails keep the keys from sharing a prefix, so the file has 20 MB.
+            random.NextBytes(tail);
+            fixture.Put($"key/{Convert.ToBase64String(tail)}", "", lease: i % 50 == 0 ? 1 : 0).Dispose();
+        }
+
+        Change(fixture, random, 200, 500);
+        fixture.Pass(1100);
+        byte[] whole = fixture.Disk.ReadFile(File);
+        Assert.True(whole.Length > 16 << 20);
+
+        // A cut between two blocks leaves every checksum valid.
+        fixture.Disk.WriteFile(File, whole.AsSpan(0, 8 + BitConverter.ToInt32(whole)));
+        fixture.Restart();
+        Assert.False(fixture.Log.Has(Loaded));
+
+        fixture.Disk.WriteFile(File, whole);
+        fixture.Restart();
+        Assert.True(fixture.Log.Has(Loaded));
+        AssertAsRebuilt(fixture);
+    }
+
+    [Fact]
     public void A_key_whose_deletion_was_compacted_away_does_not_come_back()
     {
         using StoreFixture fixture = Saved();

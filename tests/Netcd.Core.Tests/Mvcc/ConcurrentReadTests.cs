@@ -78,7 +78,7 @@ public class ConcurrentReadTests
             var copy = new KeyIndex();
             for (var input = new PackedReader(output.Written); input.HasMore;)
             {
-                copy.UnpackLeaf(ref input);
+                copy.AppendLeaf(UnpackedLeaf.Read(ref input, isPinned: false));
             }
 
             Assert.Equal(packed, copy.LiveKeys);

@@ -1,5 +1,4 @@
 using Netcd.Core.Runtime.World;
-using Netcd.Storage.Disk;
 
 namespace Netcd.Core.State.Mvcc;
 
@@ -11,10 +10,9 @@ internal sealed class CheckpointLoad
     /// <summary>Starts reading if the file exists.</summary>
     public CheckpointLoad(IWorld world, string path)
     {
-        IDisk disk = world.Disk;
-        if (disk.FileExists(path))
+        if (world.Disk.FileExists(path))
         {
-            _result = new(() => IndexCheckpoint.Read(disk, path));
+            _result = new(() => IndexCheckpoint.Read(world, path));
             world.RunInBackground("load key index", Run);
         }
     }

@@ -1,3 +1,4 @@
+using Netcd.Core.Runtime.World;
 using Netcd.Core.State.Backend;
 using Netcd.Core.State.Leases;
 using Netcd.Core.State.Mvcc.Index;
@@ -16,13 +17,7 @@ internal sealed record IndexCheckpoint(long Revision, KeyIndex Index)
     // Leaves are stored in their memory layout, so any change to that layout needs a new format number.
     private const int Format = 4;
 
-    private enum Item
-    {
-        End,
-        Change,
-        Leaf,
-        LeasedKey,
-    }
+    private const int MaxThreads = 4;
 
     /// <summary>The lease of each key that has one.</summary>
     public Dictionary<byte[], long> Leased { get; } = new(ByteArrayComparer.Instance);
@@ -48,7 +43,7 @@ internal sealed record IndexCheckpoint(long Revision, KeyIndex Index)
         output.Number(history.First);
         for (long place = history.First; place < history.End; place++)
         {
-            output.Number((long)Item.Change);
+            output.Number((long)CheckpointItem.Change);
             index.PackChange(place, output);
             yield return output.Length;
         }
@@ -56,53 +51,45 @@ internal sealed record IndexCheckpoint(long Revision, KeyIndex Index)
         var copy = new IndexLeaf();
         for (byte[]? start = []; start is not null;)
         {
-            output.Number((long)Item.Leaf);
+            output.Number((long)CheckpointItem.Leaf);
             start = index.PackLeaf(start, revision, copy, output);
             yield return output.Length;
         }
 
         foreach ((ReadOnlyMemory<byte> key, long lease) in leases.Attachments())
         {
-            output.Number((long)Item.LeasedKey);
+            output.Number((long)CheckpointItem.LeasedKey);
             output.Bytes(key.Span);
             output.Number(lease);
             yield return output.Length;
         }
 
-        output.Number((long)Item.End);
+        output.Number((long)CheckpointItem.End);
     }
 
     /// <summary>Reads a checkpoint file. Call <see cref="RequireFit"/> before using the result.</summary>
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
     /// <exception cref="IOException">The disk failed.</exception>
-    public static IndexCheckpoint Read(IDisk disk, string path)
+    public static IndexCheckpoint Read(IWorld world, string path)
     {
-        using var file = new BlockFile(disk.Open(path, OpenMode.Read));
+        using var file = new BlockFile(world.Disk.Open(path, OpenMode.Read));
         var input = new PackedReader(file.Read());
         Require(input.Number() == Format, "it was written in a different format version");
         ulong stamp = (ulong)input.Number();
         long revision = input.Number();
         var checkpoint = new IndexCheckpoint(revision, new KeyIndex(firstPlace: input.Number())) { Stamp = stamp };
-        while (true)
+        int threads = Math.Min(Environment.ProcessorCount, MaxThreads);
+        IEnumerable<Func<CheckpointPart>> parts =
+            CheckpointPart.ReadAll(input.Rest.ToArray(), file, checkpoint.Index, threads);
+        bool isComplete = false;
+        foreach (CheckpointPart part in Lookahead.Run(world, "unpack key index", threads, parts))
         {
-            input = input.HasMore ? input : new PackedReader(file.Read());
-            switch ((Item)input.Number())
-            {
-                case Item.Change:
-                    checkpoint.Index.UnpackChange(ref input);
-                    break;
-                case Item.Leaf:
-                    checkpoint.Index.UnpackLeaf(ref input);
-                    break;
-                case Item.LeasedKey:
-                    byte[] key = input.Bytes().ToArray();
-                    checkpoint.Leased[key] = input.Number();
-                    break;
-                case var last:
-                    Require(last == Item.End, "it holds an unknown item");
-                    return checkpoint;
-            }
+            part.AddTo(checkpoint);
+            isComplete = part.IsLast;
         }
+
+        Require(isComplete, "it is incomplete");
+        return checkpoint;
     }
 
     /// <summary>Checks that this checkpoint belongs to a database.</summary>

@@ -131,7 +131,7 @@ internal sealed partial class MvccStore
         try
         {
             long started = _world.Clock.GetTimestamp();
-            IndexCheckpoint checkpoint = _options.EarlyLoad?.Take() ?? IndexCheckpoint.Read(_world.Disk, path);
+            IndexCheckpoint checkpoint = _options.EarlyLoad?.Take() ?? IndexCheckpoint.Read(_world, path);
             checkpoint.RequireFit(_backend.Stamp, compacted);
             _log.Info("loaded key index", [("path", path), ("revision", checkpoint.Revision), ("took", _world.Clock.GetElapsedTime(started))]);
             return checkpoint;

@@ -22,14 +22,18 @@ internal sealed partial class KeyIndex
         output.Number(((long)node.Sub << 1) | (node.IsTombstone ? 1L : 0));
     }
 
-    /// <summary>Appends a change that <see cref="PackChange"/> has written.</summary>
-    public void UnpackChange(ref PackedReader input)
+    /// <summary>Reads what <see cref="PackChange"/> has written. Its previous place is still a distance.</summary>
+    public static HistoryNode UnpackChange(ref PackedReader input)
     {
         long main = input.Number();
-        var node = new HistoryNode { Main = main, SupersededBy = main + input.Number(), Previous = _history.Places.End - input.Number() };
+        var node = new HistoryNode { Main = main, SupersededBy = main + input.Number(), Previous = input.Number() };
         long sub = input.Number();
-        _history.Append(node with { Sub = (int)(sub >> 1), IsTombstone = (sub & 1) != 0 });
+        return node with { Sub = (int)(sub >> 1), IsTombstone = (sub & 1) != 0 };
     }
+
+    /// <summary>Appends a result of <see cref="UnpackChange"/>.</summary>
+    public void AppendChange(in HistoryNode change) =>
+        _history.Append(change with { Previous = _history.Places.End - change.Previous });
 
     /// <summary>
     /// Serializes one leaf as it was at a revision. A key that has changed since then lacks its version, create
@@ -54,13 +58,11 @@ internal sealed partial class KeyIndex
         return upper;
     }
 
-    /// <summary>Appends a leaf that <see cref="PackLeaf"/> has written. The index must not have readers yet.</summary>
-    public void UnpackLeaf(ref PackedReader input)
+    /// <summary>Appends the next leaf of a checkpoint. The index must not have readers yet.</summary>
+    public void AppendLeaf(in UnpackedLeaf next)
     {
-        byte[] start = input.Bytes().ToArray();
-        IndexLeaf leaf = NewLeaf();
-        leaf.Unpack(ref input);
-        Fingerprint += input.Number();
+        (byte[] start, IndexLeaf leaf, long fingerprint) = next;
+        Fingerprint += fingerprint;
         _liveKeys += leaf.LiveCount;
         if (start.Length == 0)
         {

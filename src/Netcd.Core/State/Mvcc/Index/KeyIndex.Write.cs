@@ -22,6 +22,9 @@ internal sealed partial class KeyIndex
     // The leaf of the writer's last lookup. Only pruning removes leaves from the tree, and it clears this field.
     private IndexLeaf? _recentLeaf;
 
+    /// <summary>Whether new leaves are allocated on the pinned heap.</summary>
+    public bool PinsLeaves => _liveKeys >= PinnedFrom;
+
     /// <summary>Gets the newest state of a key, even if it is deleted.</summary>
     public bool TryGetNewest(ReadOnlySpan<byte> key, out KeyState state)
     {
@@ -285,7 +288,7 @@ internal sealed partial class KeyIndex
         return right;
     }
 
-    private IndexLeaf NewLeaf() => new(isPinned: _liveKeys >= PinnedFrom);
+    private IndexLeaf NewLeaf() => new(PinsLeaves);
 
     private void BeginParent()
     {

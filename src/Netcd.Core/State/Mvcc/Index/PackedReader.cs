@@ -12,6 +12,8 @@ internal ref struct PackedReader(ReadOnlySpan<byte> bytes)
 
     public readonly bool HasMore => _at < _bytes.Length;
 
+    public readonly ReadOnlySpan<byte> Rest => _bytes[_at..];
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public long Number()
     {
