@@ -33,11 +33,15 @@ internal sealed class LargeStore(ServerUnderTest server, Sizes sizes, LimitsTabl
         var small = new LargeStore(other, sizes with { LargeKeys = FewKeys }, table);
         await small.FillAsync();
         await small.PutAsync(sizes.GrowthPuts);
+
+        // The key index is saved after a sixteenth of it has changed. In a shorter round, chance would decide whether
+        // that cost is included.
+        int puts = Math.Max(3 * sizes.GrowthPuts, sizes.LargeKeys / 16);
         (LoadResult many, LoadResult few) = (LoadResult.None, LoadResult.None);
         for (int round = 0; round < rounds; round++)
         {
-            many += await PutAsync(3 * sizes.GrowthPuts);
-            few += await small.PutAsync(3 * sizes.GrowthPuts);
+            many += await PutAsync(puts);
+            few += await small.PutAsync(puts);
         }
 
         table.Compare("put of a random key: CPU µs, beside 10 k keys", many.CpuMicroseconds, few.CpuMicroseconds, 1.15);
