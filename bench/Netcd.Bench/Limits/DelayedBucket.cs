@@ -26,7 +26,7 @@ internal sealed class DelayedBucket : IDisposable
         _listener.Prefixes.Add(Url + "/");
         _listener.Start();
 
-        // There are more of these than a client has requests under way.
+        // There are more of these than a client has requests in flight.
         _serving = Task.WhenAll(Enumerable.Range(0, 256).Select(_ => ServeAsync()));
     }
 

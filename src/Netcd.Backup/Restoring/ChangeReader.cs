@@ -53,7 +53,7 @@ internal sealed class ChangeReader(
             .Append(last).Min();
     }
 
-    /// <summary>Makes the next read begin anew, because it does not continue the earlier ones.</summary>
+    /// <summary>Makes the next read start over, because it does not continue the earlier ones.</summary>
     public void Reset() => (Revision, _at) = (0, new(followsLog: false));
 
     /// <summary>

@@ -90,7 +90,7 @@ internal sealed class ClusterHazards(BulkKv kv, KubernetesRoot root)
                where holder != item.Key
                select $"its {allocation} now belongs to {holder.ToStringUtf8()}",
         ];
-        const string Remedy = "Move the other Service, or create this one anew with kubectl; `etcdctl history KEY` "
+        const string Remedy = "Move the other Service, or create this one again with kubectl; `etcdctl history KEY` "
             + "shows what it was";
         return taken.Length == 0 ? null : new(item, string.Join(", and ", taken), Remedy) { IsIsolated = true };
     }

@@ -89,7 +89,7 @@ internal sealed record KubernetesRoot(ByteString Prefix)
         return second == 0 ? [] : key[..(Prefix.Length + first.Length + second)];
     }
 
-    /// <summary>Splits a key. One that lies elsewhere has no resource, but may have a namespace.</summary>
+    /// <summary>Splits a key. One outside the root has no resource, but may have a namespace.</summary>
     public ObjectPath PathOf(ReadOnlySpan<byte> key)
     {
         ReadOnlySpan<byte> directory = DirectoryOf(key);

@@ -3,7 +3,7 @@ using Netcd.Protocol.Mvcc;
 
 namespace Netcd.Restoring.Kubernetes;
 
-/// <summary>The end of an object, which may still be under way.</summary>
+/// <summary>The end of an object, which may still be in progress.</summary>
 /// <param name="Key">Its key.</param>
 /// <param name="Start">The revision of its first Terminating value, or else of its deletion.</param>
 /// <param name="End">The revision of its deletion, or <see cref="long.MaxValue"/> if it is still Terminating.</param>

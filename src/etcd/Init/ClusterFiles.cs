@@ -127,7 +127,7 @@ internal sealed class ClusterFiles(InitFolder folder, InitSettings settings)
                 throw new InitException(
                     $"cannot read the address of member {name} from {path}: "
                     + (file.Error.Length > 0 ? file.Error : "initial-advertise-peer-urls is empty")
-                    + $". Fix the file. To set the member up anew instead, {MoveAside(name)}");
+                    + $". Fix the file. To set the member up from scratch instead, {MoveAside(name)}");
             }
 
             _token = file.Settings["initial-cluster-token"].Text;

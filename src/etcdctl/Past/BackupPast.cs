@@ -54,7 +54,7 @@ internal sealed class BackupPast(ToolContext context, FlagValues flags, BackupAr
         return new(context, flags, opened.WithUnencrypted());
     }
 
-    /// <summary>Lists the backup anew, and returns the chain with the newest changes.</summary>
+    /// <summary>Lists the backup again, and returns the chain with the newest changes.</summary>
     /// <param name="isOldEnough">Selects the full copies before which nothing is needed. Null lists everything.</param>
     public Task<Chain> NewestAsync(Func<FullCopy, bool>? isOldEnough = null) => _work.RunAsync(() =>
     {

@@ -153,7 +153,7 @@ internal sealed class MomentUndo : IDisposable
                select item.Key;
     }
 
-    /// <summary>A deletion that was under way may have reached objects that were still equal in the plan.</summary>
+    /// <summary>A deletion in progress may have reached objects that were still equal in the plan.</summary>
     private async IAsyncEnumerable<string> FindLostEqualsAsync()
     {
         IEnumerable<ByteString> lasting = _equal.Where(key => _history.At(key) is { IsGenerated: false });
