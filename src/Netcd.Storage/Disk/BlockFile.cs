@@ -13,14 +13,13 @@ internal sealed class BlockFile(IDiskFile file) : IDisposable
     private const int HeaderSize = 2 * sizeof(uint);
     private const int ReadAhead = 16 << 20;
 
-    private byte[] _block = [];
     private uint _crc;
 
     /// <summary>Bytes written or read so far.</summary>
     public long Position { get; private set; }
 
-    /// <summary>Whether all blocks have been read.</summary>
-    public bool IsAtEnd => Position >= file.Length;
+    /// <summary>The size of the file.</summary>
+    public long Length => file.Length;
 
     /// <summary>
     /// Appends a block and syncs it, so that a sync of another file never waits for more than one block.
@@ -38,10 +37,10 @@ internal sealed class BlockFile(IDiskFile file) : IDisposable
         Position += HeaderSize + block.Length;
     }
 
-    /// <summary>Reads the next block, which is valid until the next call.</summary>
+    /// <summary>Reads the next block into a buffer, which is replaced if it is too small.</summary>
     /// <exception cref="InvalidDataException">The block is missing or damaged.</exception>
     /// <exception cref="IOException">The disk failed.</exception>
-    public ReadOnlySpan<byte> Read()
+    public ReadOnlyMemory<byte> Read(ref byte[] buffer)
     {
         Span<byte> header = stackalloc byte[HeaderSize];
         int length = file.Read(header, Position) == HeaderSize ? BinaryPrimitives.ReadInt32LittleEndian(header) : 0;
@@ -50,12 +49,12 @@ internal sealed class BlockFile(IDiskFile file) : IDisposable
             throw new InvalidDataException($"the block at byte {Position} is incomplete");
         }
 
-        if (_block.Length < length)
+        if (buffer.Length < length)
         {
-            _block = GC.AllocateUninitializedArray<byte>(Math.Max(length, Math.Min(2 * _block.Length, ReadAhead)));
+            buffer = GC.AllocateUninitializedArray<byte>(Math.Max(length, Math.Min(2 * buffer.Length, ReadAhead)));
         }
 
-        Span<byte> block = _block.AsSpan(0, length);
+        Span<byte> block = buffer.AsSpan(0, length);
         file.Prefetch(Position + ReadAhead, HeaderSize + length);
         file.Read(block, Position + HeaderSize);
         _crc = Crc32C.Append(_crc, block);
@@ -65,7 +64,7 @@ internal sealed class BlockFile(IDiskFile file) : IDisposable
         }
 
         Position += HeaderSize + length;
-        return block;
+        return buffer.AsMemory(0, length);
     }
 
     /// <inheritdoc/>

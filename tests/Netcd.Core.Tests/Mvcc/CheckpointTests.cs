@@ -82,22 +82,16 @@ public class CheckpointTests
     }
 
     [Fact]
-    public void A_file_of_many_parts_is_loaded_whole_or_not_at_all()
+    public void A_file_of_many_blocks_is_loaded_whole_or_not_at_all()
     {
-        using var fixture = new StoreFixture(options: Options);
-        var random = new Random(1);
-        byte[] tail = new byte[3000];
-        for (int i = 0; i < 5000; i++)
-        {
-            // Random tails keep the keys from sharing a prefix, so the file has 20 MB.
-            random.NextBytes(tail);
-            fixture.Put($"key/{Convert.ToBase64String(tail)}", "", lease: i % 50 == 0 ? 1 : 0).Dispose();
-        }
-
-        Change(fixture, random, 200, 500);
+        using var fixture = new StoreFixture(options: Options, sliceBytes: 200);
+        Change(fixture, new Random(1), 5000, 5000);
         fixture.Pass(1100);
         byte[] whole = fixture.Disk.ReadFile(File);
-        Assert.True(whole.Length > 16 << 20);
+        IndexCheckpoint loaded = IndexCheckpoint.Read(fixture.World, File, bytesPerThread: 1);
+        Assert.Equal(
+            (fixture.Store.LiveKeys, fixture.Store.AppliedFingerprint, fixture.Store.Index.HistoryCount),
+            (loaded.Index.LiveKeys, loaded.Index.Fingerprint, loaded.Index.HistoryCount));
 
         // A cut between two blocks leaves every checksum valid.
         fixture.Disk.WriteFile(File, whole.AsSpan(0, 8 + BitConverter.ToInt32(whole)));

@@ -1,15 +1,12 @@
-using System.Buffers;
 using Netcd.Core.State.Mvcc.Index;
 using Netcd.Storage.Disk;
 
 namespace Netcd.Core.State.Mvcc;
 
-/// <summary>The items of consecutive blocks of an <see cref="IndexCheckpoint"/>.</summary>
+/// <summary>The items of one block of an <see cref="IndexCheckpoint"/>.</summary>
 /// <remarks>Most of a load is spent on filling fresh memory, so several threads each unpack a part.</remarks>
 internal sealed class CheckpointPart
 {
-    private const int MinBytes = 1 << 20;
-
     private readonly List<HistoryNode> _changes = [];
     private readonly List<UnpackedLeaf> _leaves = [];
     private readonly List<(byte[] Key, long Lease)> _leased = [];
@@ -17,26 +14,21 @@ internal sealed class CheckpointPart
     /// <summary>Whether the part has the item that ends a checkpoint.</summary>
     public bool IsLast { get; private set; }
 
-    /// <summary>Reads the rest of a file, and returns a step that unpacks each part.</summary>
+    /// <summary>Reads the rest of a file, and returns a step that unpacks each block.</summary>
     /// <param name="first">The items that follow the header in the first block.</param>
     /// <param name="file">The further blocks.</param>
     /// <param name="index">The index that will receive the parts.</param>
     /// <param name="threads">How many steps may be unfinished when the next one is asked for.</param>
-    public static IEnumerable<Func<CheckpointPart>> ReadAll(byte[] first, BlockFile file, KeyIndex index, int threads)
+    public static IEnumerable<Func<CheckpointPart>> ReadAll(
+        ReadOnlyMemory<byte> first, BlockFile file, KeyIndex index, int threads)
     {
-        var buffers = new ArrayBufferWriter<byte>?[threads + 1];
-        for (int number = 0; number == 0 || !file.IsAtEnd; number++)
+        yield return () => Unpack(new PackedReader(first.Span), isPinned: false);
+        byte[][] buffers = [.. Enumerable.Repeat<byte[]>([], threads + 1)];
+        for (int number = 0; file.Position < file.Length; number++)
         {
-            ArrayBufferWriter<byte> items = buffers[number % buffers.Length] ??= new(2 * MinBytes);
-            items.ResetWrittenCount();
-            items.Write(number == 0 ? first : []);
-            while (items.WrittenCount < MinBytes && !file.IsAtEnd)
-            {
-                items.Write(file.Read());
-            }
-
+            ReadOnlyMemory<byte> items = file.Read(ref buffers[number % buffers.Length]);
             bool isPinned = index.PinsLeaves;
-            yield return () => Unpack(new PackedReader(items.WrittenSpan), isPinned);
+            yield return () => Unpack(new PackedReader(items.Span), isPinned);
         }
     }
 

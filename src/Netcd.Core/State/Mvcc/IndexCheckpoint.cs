@@ -17,6 +17,8 @@ internal sealed record IndexCheckpoint(long Revision, KeyIndex Index)
     // Leaves are stored in their memory layout, so any change to that layout needs a new format number.
     private const int Format = 4;
 
+    // For a smaller file, threads cost more than they save, because the member reads its WAL at the same time.
+    private const int BytesPerThread = 64 << 20;
     private const int MaxThreads = 4;
 
     /// <summary>The lease of each key that has one.</summary>
@@ -70,17 +72,19 @@ internal sealed record IndexCheckpoint(long Revision, KeyIndex Index)
     /// <summary>Reads a checkpoint file. Call <see cref="RequireFit"/> before using the result.</summary>
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
     /// <exception cref="IOException">The disk failed.</exception>
-    public static IndexCheckpoint Read(IWorld world, string path)
+    public static IndexCheckpoint Read(IWorld world, string path, int bytesPerThread = BytesPerThread)
     {
         using var file = new BlockFile(world.Disk.Open(path, OpenMode.Read));
-        var input = new PackedReader(file.Read());
+        byte[] buffer = [];
+        ReadOnlyMemory<byte> first = file.Read(ref buffer);
+        var input = new PackedReader(first.Span);
         Require(input.Number() == Format, "it was written in a different format version");
         ulong stamp = (ulong)input.Number();
         long revision = input.Number();
         var checkpoint = new IndexCheckpoint(revision, new KeyIndex(firstPlace: input.Number())) { Stamp = stamp };
-        int threads = Math.Min(Environment.ProcessorCount, MaxThreads);
+        int threads = (int)Math.Min(file.Length / bytesPerThread, Math.Min(Environment.ProcessorCount, MaxThreads));
         IEnumerable<Func<CheckpointPart>> parts =
-            CheckpointPart.ReadAll(input.Rest.ToArray(), file, checkpoint.Index, threads);
+            CheckpointPart.ReadAll(first[input.Position..], file, checkpoint.Index, threads);
         bool isComplete = false;
         foreach (CheckpointPart part in Lookahead.Run(world, "unpack key index", threads, parts))
         {

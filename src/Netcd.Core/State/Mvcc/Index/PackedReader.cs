@@ -12,7 +12,7 @@ internal ref struct PackedReader(ReadOnlySpan<byte> bytes)
 
     public readonly bool HasMore => _at < _bytes.Length;
 
-    public readonly ReadOnlySpan<byte> Rest => _bytes[_at..];
+    public readonly int Position => _at;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public long Number()
