@@ -29,7 +29,7 @@ internal sealed class CoordinationClient(
     /// <summary>The owner of work that outlives the call.</summary>
     public MemberTasks Tasks => watches.Tasks;
 
-    /// <summary>Whether each request identifies the caller again, so that a change of roles cannot outdate it.</summary>
+    /// <summary>Whether each request identifies the caller again, so a change of roles cannot outdate it.</summary>
     public bool IsAlwaysCurrent => credentials.Token is null;
 
     /// <summary>Returns a client that undoes the caller's write, even after the call or its access has ended.</summary>
