@@ -17,6 +17,7 @@ internal sealed class DelayedBucket : IDisposable
     private readonly TimeSpan _delay;
     private readonly Task _serving;
     private int _requests;
+    private volatile bool _isDisposed;
 
     public DelayedBucket(string directory, TimeSpan delay)
     {
@@ -40,6 +41,8 @@ internal sealed class DelayedBucket : IDisposable
 
     public void Dispose()
     {
+        // The listener fails its waiting calls while it still reports that it is listening.
+        _isDisposed = true;
         _listener.Close();
         _serving.GetAwaiter().GetResult();
     }
@@ -57,9 +60,9 @@ internal sealed class DelayedBucket : IDisposable
                 call.Response.Close(name.Length > 0 ? Read(call, name) : List(call.Request), willBlock: false);
             }
         }
-        catch (Exception) when (!_listener.IsListening)
+        catch (Exception) when (_isDisposed)
         {
-            // The bucket was disposed.
+            // Closing the listener is the only way to end a wait for a request.
         }
     }
 
