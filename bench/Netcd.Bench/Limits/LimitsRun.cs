@@ -1,3 +1,5 @@
+using Netcd.Rpc;
+
 namespace Netcd.Bench.Limits;
 
 /// <summary>netcd at its limits: beside Redis, with much data, under maintenance, with crowds of watchers and leases.</summary>
@@ -67,9 +69,22 @@ internal static class LimitsRun
 
         if (options.Selects("maintenance"))
         {
-            await using ServerUnderTest etcd = await ServerUnderTest.StartAsync(options.Real, LargeStore.Quota);
-            await new LargeStore(etcd, options.Sizes, table).FillAsync();
+            await MaintainEtcdAsync(options, table);
+        }
+    }
+
+    private static async Task MaintainEtcdAsync(BenchOptions options, LimitsTable table)
+    {
+        await using ServerUnderTest etcd = await ServerUnderTest.StartAsync(options.Real, LargeStore.Quota);
+        await new LargeStore(etcd, options.Sizes, table).FillAsync();
+        try
+        {
             await new Upkeep(etcd, options, table).AllAtOnceAsync("etcd");
+        }
+        catch (RpcException e) when (e.Message.StartsWith("etcdserver: request timed out", StringComparison.Ordinal))
+        {
+            // etcd serves nothing while it defragments, so this is its result for a large database.
+            table.Add("etcd, all maintenance at once", e.Message);
         }
     }
 

@@ -14,6 +14,9 @@ internal sealed class LimitsTable
     /// <summary>A figure, and the most that it should be.</summary>
     public void Add(string name, double value, double? most = null) => _output.WriteLine($"| {name} | {Text(value)} | | | {Verdict(value, most)} |");
 
+    /// <summary>A result that is not a figure.</summary>
+    public void Add(string name, string result) => _output.WriteLine($"| {name} | {result} | | | |");
+
     /// <summary>A figure beside another one, and the most that their ratio should be.</summary>
     public void Compare(string name, double value, double other, double? most = null) =>
         _output.WriteLine($"| {name} | {Text(value)} | {Text(other)} | {value / other:0.00} | {Verdict(value / other, most)} |");
