@@ -40,6 +40,7 @@ public sealed class ReleasedFormatTests
     [InlineData("format8")]
     [InlineData("format9")]
     [InlineData("format10")]
+    [InlineData("format11")]
     public async Task Directory_opens_with_its_saved_key_index(string format)
     {
         using var folder = new TempFolder();
@@ -68,6 +69,8 @@ public sealed class ReleasedFormatTests
     [InlineData("format9", "backup-encrypted", true)]
     [InlineData("format10", "backup-plain", false)]
     [InlineData("format10", "backup-encrypted", true)]
+    [InlineData("format11", "backup-plain", false)]
+    [InlineData("format11", "backup-encrypted", true)]
     public async Task Backups_restore_to_each_recorded_revision(string format, string name, bool isEncrypted)
     {
         using var folder = new TempFolder();
