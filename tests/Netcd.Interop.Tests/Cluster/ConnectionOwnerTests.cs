@@ -8,17 +8,17 @@ namespace Netcd.Interop.Tests.Cluster;
 public sealed class ConnectionOwnerTests
 {
     [LinuxFact]
-    public void Another_connection_from_the_same_source_port_is_not_mistaken_for_the_one_asked_about()
+    public async Task Another_connection_from_the_same_source_port_is_not_mistaken_for_the_one_asked_about()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         var server = (IPEndPoint)listener.LocalEndpoint;
         using var client = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        client.Connect(server);
+        await client.ConnectAsync(server);
         var source = (IPEndPoint)client.LocalEndPoint!;
         var otherServer = new IPEndPoint(IPAddress.Parse("127.0.0.2"), server.Port);
 
-        Assert.Equal(Environment.ProcessId, ConnectionOwner.Find(source, server, [Environment.ProcessId]));
-        Assert.Null(ConnectionOwner.Find(source, otherServer, [Environment.ProcessId]));
+        Assert.Equal(Environment.ProcessId, await ConnectionOwner.FindAsync(source, server, [Environment.ProcessId]));
+        Assert.Null(await ConnectionOwner.FindAsync(source, otherServer, [Environment.ProcessId]));
     }
 }

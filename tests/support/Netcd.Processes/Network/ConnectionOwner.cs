@@ -14,7 +14,7 @@ internal static class ConnectionOwner
 
     private static readonly string[] Tables = ["/proc/net/tcp", "/proc/net/tcp6"];
     private static readonly Dictionary<(string Local, string Remote), string> Inodes = [];
-    private static readonly Lock Gate = new();
+    private static readonly SemaphoreSlim Gate = new(1);
     private static long _readAt;
 
     /// <summary>Returns the process that holds the socket with these endpoints, or null if none of them does.</summary>
@@ -22,9 +22,9 @@ internal static class ConnectionOwner
     /// The local endpoint alone is not unique, because Linux uses one source port for connections to different
     /// destinations.
     /// </remarks>
-    public static int? Find(IPEndPoint local, IPEndPoint remote, IEnumerable<int> processes)
+    public static async Task<int?> FindAsync(IPEndPoint local, IPEndPoint remote, IEnumerable<int> processes)
     {
-        string? socket = InodeOf(Format(local), Format(remote)) is { } inode ? $"socket:[{inode}]" : null;
+        string? socket = await InodeOfAsync(Format(local), Format(remote)) is { } inode ? $"socket:[{inode}]" : null;
         return socket is null ? null : processes.Where(p => Holds(p, socket)).Select(static p => (int?)p).FirstOrDefault();
     }
 
@@ -37,12 +37,14 @@ internal static class ConnectionOwner
 
     /// <summary>
     /// Reading the tables is slow, so callers that wait at the same time share one read. Otherwise, on a busy machine,
-    /// members would time out and reconnect faster than their connections are looked up.
+    /// members would time out and reconnect faster than their connections are looked up. Waiting callers hold no
+    /// thread, because the relays need the same thread pool to forward.
     /// </summary>
-    private static string? InodeOf(string local, string remote)
+    private static async Task<string?> InodeOfAsync(string local, string remote)
     {
         long askedAt = Stopwatch.GetTimestamp();
-        lock (Gate)
+        await Gate.WaitAsync();
+        try
         {
             if (_readAt <= askedAt)
             {
@@ -51,6 +53,10 @@ internal static class ConnectionOwner
             }
 
             return Inodes.GetValueOrDefault((local, remote));
+        }
+        finally
+        {
+            Gate.Release();
         }
     }
 

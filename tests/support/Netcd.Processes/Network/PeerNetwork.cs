@@ -106,7 +106,7 @@ public sealed class PeerNetwork : IAsyncDisposable
         {
             // The tables of the system may miss what is there while connections come and go.
             (string Member, int Process)[] running = [.. _running()];
-            int? owner = ConnectionOwner.Find(client, relay, running.Select(static r => r.Process));
+            int? owner = await ConnectionOwner.FindAsync(client, relay, running.Select(static r => r.Process));
             if (owner is not null || attempt == LooksAtStranger)
             {
                 return running.Where(r => r.Process == owner).Select(static r => r.Member).FirstOrDefault();
