@@ -149,6 +149,42 @@ public sealed class ServerLifeTests
     }
 
     [Fact]
+    public async Task Stopping_ends_an_endless_call_as_soon_as_its_connection_has_no_other()
+    {
+        const string Endless = "/test.Service/Endless";
+        var release = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var started = new CountdownEvent(3);
+        await using TestServer server = await TestServer.StartAsync(
+            table => table
+                .Unary(Path, async (call, request) =>
+                {
+                    started.Signal();
+                    await release.Task;
+                    await Echo(call, request);
+                })
+                .Unary(Endless, async (call, _) =>
+                {
+                    started.Signal();
+                    await Task.Delay(Timeout.Infinite, call.Cancellation);
+                }),
+            new RpcServerOptions { IsEndless = static method => method.Path == Endless });
+        using RpcChannel busy = new(server.EndPoint), idle = new(server.EndPoint);
+        Task<byte[]> finite = busy.UnaryAsync(Path, default).AsTask();
+        Task<byte[]> beside = busy.UnaryAsync(Endless, default).AsTask();
+        Task<byte[]> alone = idle.UnaryAsync(Endless, default).AsTask();
+        await Soon.In(Task.Run(started.Wait));
+
+        Task stopped = server.Server.StopAsync(TimeSpan.FromMinutes(3));
+
+        Assert.Equal(RpcStatusCode.Unavailable, (await Assert.ThrowsAsync<RpcException>(() => Soon.In(alone))).Code);
+        Assert.False(beside.IsCompleted);
+        release.SetResult();
+        await Soon.In(finite);
+        Assert.Equal(RpcStatusCode.Unavailable, (await Assert.ThrowsAsync<RpcException>(() => Soon.In(beside))).Code);
+        await Soon.In(stopped);
+    }
+
+    [Fact]
     public async Task Connection_whose_calls_were_ended_stays_open_briefly_for_its_client()
     {
         var clock = new ManualClock();

@@ -136,6 +136,8 @@ internal sealed partial class RpcCall : IStreamHandler
 
     void IStreamHandler.EndCall(RpcStatus status) => _lifetime.Abort(status, endsConnection: true);
 
+    bool IStreamHandler.IsCallOf(Func<RpcMethod, bool> matches) => _method is { } method && matches(method);
+
     /// <summary>Ends the response before the handler has. For <see cref="CallLifetime"/>, which has claimed it.</summary>
     internal void AbortResponse(AbortReason reason) => _response.Abort(reason);
 }

@@ -1,3 +1,5 @@
+using Netcd.Rpc.Calls;
+
 namespace Netcd.Rpc.Connections;
 
 /// <summary>The connections that this server serves itself: their time limits and their end. Thread-safe.</summary>
@@ -86,12 +88,12 @@ internal sealed class ConnectionManager : IDisposable
         }
     }
 
-    /// <summary>Ends the open gRPC calls with an error.</summary>
-    public void EndCalls(RpcStatus status)
+    /// <inheritdoc cref="IHttpConnection.EndCalls"/>
+    public void EndCalls(RpcStatus status, Func<RpcMethod, bool>? ifAll = null)
     {
         foreach (IHttpConnection connection in Snapshot())
         {
-            connection.EndCalls(status);
+            connection.EndCalls(status, ifAll);
         }
     }
 

@@ -1,3 +1,5 @@
+using Netcd.Rpc.Calls;
+
 namespace Netcd.Rpc.Connections;
 
 /// <summary>A connection that this server serves itself, as <see cref="ConnectionManager"/> sees it. All but <see cref="RunAsync"/> may be called by any thread.</summary>
@@ -10,7 +12,9 @@ internal interface IHttpConnection
     void Drain();
 
     /// <summary>Ends the open gRPC calls with an error.</summary>
-    void EndCalls(RpcStatus status);
+    /// <param name="status">The error.</param>
+    /// <param name="ifAll">If set, nothing ends unless all open requests are calls of such methods.</param>
+    void EndCalls(RpcStatus status, Func<RpcMethod, bool>? ifAll = null);
 
     /// <summary>Cuts the connection.</summary>
     void Abort();

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Rpc.Calls;
 using Netcd.Rpc.Connections;
 using Netcd.Rpc.Http2.Frames;
 using Netcd.Telemetry.Logging;
@@ -136,13 +137,17 @@ internal sealed partial class Http2Connection : IHttpConnection, IStreamHost, IT
         Drain();
     }
 
-    /// <summary>Ends the open gRPC calls with an error.</summary>
-    public void EndCalls(RpcStatus status)
+    /// <inheritdoc/>
+    public void EndCalls(RpcStatus status, Func<RpcMethod, bool>? ifAll = null)
     {
         IStreamHandler?[] handlers;
         lock (_lock)
         {
             handlers = [.. _streams.All.Select(static stream => stream.Handler)];
+            if (ifAll is not null && (handlers is [] || !handlers.All(handler => handler?.IsCallOf(ifAll) == true)))
+            {
+                return;
+            }
 
             // If a write fails while an old grpc-go client reads many statuses, its other streams hang forever.
             _output.Lingers = handlers.Length > 0;

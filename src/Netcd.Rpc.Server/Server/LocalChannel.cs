@@ -1,3 +1,4 @@
+using Netcd.Rpc.Calls;
 using Netcd.Rpc.Client;
 using Netcd.Rpc.Connections;
 
@@ -58,7 +59,14 @@ internal sealed class LocalChannel(StreamDispatcher dispatcher, ConnectionManage
         }
     }
 
-    void IHttpConnection.EndCalls(RpcStatus status) => Array.ForEach(Snapshot(), stream => stream.EndCall(status));
+    void IHttpConnection.EndCalls(RpcStatus status, Func<RpcMethod, bool>? ifAll)
+    {
+        LocalStream[] streams = Snapshot();
+        if (ifAll is null || streams.All(stream => stream.IsCallOf(ifAll)))
+        {
+            Array.ForEach(streams, stream => stream.EndCall(status));
+        }
+    }
 
     void IHttpConnection.Abort() => Array.ForEach(Snapshot(), static stream => stream.Leave(new RpcException(Stopped)));
 

@@ -15,6 +15,7 @@ internal sealed class RpcServer : IAsyncDisposable
 
     // How long calls may take to end after they were aborted.
     private static readonly TimeSpan AbortGrace = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan DrainCheckInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly RpcServerOptions _options;
     // Null when nobody comes from outside of the process: what it would serve cannot arrive then.
@@ -126,7 +127,8 @@ internal sealed class RpcServer : IAsyncDisposable
     /// <summary>
     /// Stops: no new connections, GOAWAY to the open ones, calls may end. Calls that are left when the time is up end with
     /// <see cref="RpcServerOptions.ShutdownStatus"/>, requests that waited for them answer, and the rest is cut. Connections from inside of the
-    /// process are closed last. Streams do not end by themselves, so their owners end them first, or the whole time passes.
+    /// process are closed last. Calls that are <see cref="RpcServerOptions.IsEndless"/> end as soon as their connection
+    /// has no others.
     /// </summary>
     /// <param name="drain">How long open calls may take; zero: everything is cut at once. A second caller waits for the first one's stop.</param>
     public async Task StopAsync(TimeSpan drain)
@@ -223,7 +225,7 @@ internal sealed class RpcServer : IAsyncDisposable
         Task kestrel = _kestrel?.StopAsync(cut.Token) ?? Task.CompletedTask;
         Task own = Connections.DrainAsync();
         Task all = Task.WhenAll(kestrel, own);
-        if (drain > TimeSpan.Zero && !await EndsWithinAsync(all, drain))
+        if (drain > TimeSpan.Zero && !await DrainsWithinAsync(all, drain))
         {
             Connections.EndCalls(_options.ShutdownStatus);
             InProcessConnections.EndCalls(_options.ShutdownStatus);
@@ -246,6 +248,19 @@ internal sealed class RpcServer : IAsyncDisposable
             InProcessConnections.Abort();
             await EndsWithinAsync(inner, AbortGrace);
         }
+    }
+
+    // Ending a call can cut its connection, so endless calls have to wait for the other calls on it.
+    private async Task<bool> DrainsWithinAsync(Task drained, TimeSpan limit)
+    {
+        Task<bool> waiting = EndsWithinAsync(drained, limit);
+        while (!await EndsWithinAsync(waiting, DrainCheckInterval))
+        {
+            Connections.EndCalls(_options.ShutdownStatus, _options.IsEndless);
+            InProcessConnections.EndCalls(_options.ShutdownStatus, _options.IsEndless);
+        }
+
+        return await waiting;
     }
 
     private static async Task<bool> EndsWithinAsync(Task task, TimeSpan limit)

@@ -49,6 +49,8 @@ internal sealed class MemberGuard : RpcInterceptor, IDisposable
 
     internal CallAdmission Admission { get; }
 
+    internal bool HasEndlessCalls => _open.Any(static call => CallKinds.IsEndless(call.Method));
+
     /// <inheritdoc/>
     public override void OnStarted(RpcCall call)
     {

@@ -27,6 +27,14 @@ internal sealed class OpenCalls<TCall>
         }
     }
 
+    public bool Any(Func<TCall, bool> matches)
+    {
+        lock (_gate)
+        {
+            return _calls.Any(matches);
+        }
+    }
+
     /// <summary>Passes each call to an action that may end it, and that must not wait.</summary>
     public void ForEach(Action<TCall> action)
     {

@@ -8,6 +8,7 @@ using Netcd.Server.Lifecycle;
 using Netcd.Server.Listeners;
 using Netcd.Server.Metrics;
 using Netcd.Server.Options.Validation;
+using Netcd.Server.Refusals;
 using Netcd.Server.Tls;
 using Netcd.Telemetry.Logging;
 using Netcd.Telemetry.Metrics;
@@ -141,6 +142,7 @@ internal sealed class ServerListeners : IAsyncDisposable
             MaxConnections = _budget?.Clients,
             MaxVisitors = DescriptorBudget.Visitors,
             ShutdownStatus = new RpcStatus((RpcStatusCode)EtcdError.Stopped.Code(), EtcdError.Stopped.Message()),
+            IsEndless = CallKinds.IsEndless,
             Log = log,
             MaxReceiveMessageSize = MemberSettings.Of(options).MaxRequestBytes + GrpcOverhead,
             MaxConcurrentStreams = grpc.MaxConcurrentStreams,
