@@ -28,8 +28,21 @@ internal static class Judgement
         }
 
         using var patience = new CancellationTokenSource(SearchLimit);
-        LinearizabilityResult result = KvLinearizability.Check(calls, cancellation: patience.Token);
+        LinearizabilityResult result = KvLinearizability.Check(Possible(calls, log), cancellation: patience.Token);
         Assert.True(result.IsLinearizable, $"{result.Verdict}: {result.Explanation}");
+    }
+
+    /// <summary>
+    /// Leaves out the unanswered puts that the log does not have, because the search would try them in every order.
+    /// </summary>
+    private static Operation<KvRequest, KvAnswer>[] Possible(
+        IEnumerable<Operation<KvRequest, KvAnswer>> calls, KvLog log)
+    {
+        HashSet<string> stored = [.. log.Events.Select(static change => change.Value).OfType<string>()];
+        return [.. calls.Where(call => call.IsKnown || call.Input.Success.Concat(call.Input.Failure).Any(MayHaveRun))];
+
+        bool MayHaveRun(KvAction action) =>
+            action.Kind == KvActionKind.Delete || (action.Kind == KvActionKind.Put && stored.Contains(action.Value));
     }
 
     private static void Nothing(string what, IEnumerable<string> violations)
