@@ -49,7 +49,9 @@ internal sealed class MemberGuard : RpcInterceptor, IDisposable
 
     internal CallAdmission Admission { get; }
 
-    internal bool HasEndlessCalls => _open.Any(static call => CallKinds.IsEndless(call.Method));
+    /// <summary>Whether a gRPC client has a watch or a similar call open over TCP.</summary>
+    internal bool HasLastingClients =>
+        _open.Any(static call => call.RemoteAddress is not null && CallKinds.IsEndless(call.Method));
 
     /// <inheritdoc/>
     public override void OnStarted(RpcCall call)

@@ -207,7 +207,7 @@ public sealed class EtcdServer : IAsyncDisposable
 
     /// <summary>
     /// Transfers leadership, stops listening, gives running calls three seconds to finish and stops the member. If
-    /// watches or similar calls are open, it first keeps serving for three seconds.
+    /// remote clients have watches or similar calls open, it first keeps serving for three seconds.
     /// </summary>
     public ValueTask DisposeAsync() => StopAsync(DrainTime, Member.Transfer.LeaveAsync);
 
@@ -261,9 +261,9 @@ public sealed class EtcdServer : IAsyncDisposable
         // Leadership moves first, so that clients which reconnect elsewhere find a leader there.
         await leaveAsync();
         bool wasLeader = Member.Raft.View.IsLeader;
-        if (_guard.HasEndlessCalls)
+        if (_guard.HasLastingClients)
         {
-            // In a rolling restart, lasting clients need this time to reconnect to the previous member.
+            // In a rolling restart, these clients need this time to reconnect to the previous member.
             await Task.Delay(drain, _world.Clock);
         }
 
