@@ -167,7 +167,7 @@ public sealed class ServerLifeTests
                     started.Signal();
                     await Task.Delay(Timeout.Infinite, call.Cancellation);
                 }),
-            new RpcServerOptions { IsEndless = static method => method.Path == Endless });
+            new RpcServerOptions { IsEndless = static name => name == "Endless" });
         using RpcChannel busy = new(server.EndPoint), idle = new(server.EndPoint);
         Task<byte[]> finite = busy.UnaryAsync(Path, default).AsTask();
         Task<byte[]> beside = busy.UnaryAsync(Endless, default).AsTask();

@@ -136,7 +136,7 @@ internal sealed partial class RpcCall : IStreamHandler
 
     void IStreamHandler.EndCall(RpcStatus status) => _lifetime.Abort(status, endsConnection: true);
 
-    bool IStreamHandler.IsCallOf(Func<RpcMethod, bool> matches) => _method is { } method && matches(method);
+    bool IStreamHandler.IsCallOf(Func<string, bool> matches) => _method is { } method && matches(method.Name);
 
     /// <summary>Ends the response before the handler has. For <see cref="CallLifetime"/>, which has claimed it.</summary>
     internal void AbortResponse(AbortReason reason) => _response.Abort(reason);

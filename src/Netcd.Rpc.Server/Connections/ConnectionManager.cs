@@ -1,5 +1,3 @@
-using Netcd.Rpc.Calls;
-
 namespace Netcd.Rpc.Connections;
 
 /// <summary>The connections that this server serves itself: their time limits and their end. Thread-safe.</summary>
@@ -89,7 +87,7 @@ internal sealed class ConnectionManager : IDisposable
     }
 
     /// <inheritdoc cref="IHttpConnection.EndCalls"/>
-    public void EndCalls(RpcStatus status, Func<RpcMethod, bool>? ifAll = null)
+    public void EndCalls(RpcStatus status, Func<string, bool>? ifAll = null)
     {
         foreach (IHttpConnection connection in Snapshot())
         {

@@ -1,5 +1,3 @@
-using Netcd.Rpc.Calls;
-
 namespace Netcd.Rpc.Connections;
 
 /// <summary>A connection that this server serves itself, as <see cref="ConnectionManager"/> sees it. All but <see cref="RunAsync"/> may be called by any thread.</summary>
@@ -13,8 +11,8 @@ internal interface IHttpConnection
 
     /// <summary>Ends the open gRPC calls with an error.</summary>
     /// <param name="status">The error.</param>
-    /// <param name="ifAll">If set, nothing ends unless all open requests are calls of such methods.</param>
-    void EndCalls(RpcStatus status, Func<RpcMethod, bool>? ifAll = null);
+    /// <param name="ifAll">If set, nothing ends unless all open requests call methods with matching names.</param>
+    void EndCalls(RpcStatus status, Func<string, bool>? ifAll = null);
 
     /// <summary>Cuts the connection.</summary>
     void Abort();

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net.Sockets;
-using Netcd.Rpc.Calls;
 using Netcd.Rpc.Connections;
 using Netcd.Rpc.Http;
 using Netcd.Telemetry.Logging;
@@ -105,7 +104,7 @@ internal sealed class FastHttp1Connection : IHttpConnection
     }
 
     /// <summary>There are none.</summary>
-    public void EndCalls(RpcStatus status, Func<RpcMethod, bool>? ifAll = null)
+    public void EndCalls(RpcStatus status, Func<string, bool>? ifAll = null)
     {
     }
 

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
-using Netcd.Rpc.Calls;
 using Netcd.Rpc.Connections;
 using Netcd.Rpc.Http2.Frames;
 using Netcd.Telemetry.Logging;
@@ -138,7 +137,7 @@ internal sealed partial class Http2Connection : IHttpConnection, IStreamHost, IT
     }
 
     /// <inheritdoc/>
-    public void EndCalls(RpcStatus status, Func<RpcMethod, bool>? ifAll = null)
+    public void EndCalls(RpcStatus status, Func<string, bool>? ifAll = null)
     {
         IStreamHandler?[] handlers;
         lock (_lock)

@@ -1,4 +1,3 @@
-using Netcd.Rpc.Calls;
 using Netcd.Rpc.Client;
 using Netcd.Rpc.Connections;
 
@@ -59,7 +58,7 @@ internal sealed class LocalChannel(StreamDispatcher dispatcher, ConnectionManage
         }
     }
 
-    void IHttpConnection.EndCalls(RpcStatus status, Func<RpcMethod, bool>? ifAll)
+    void IHttpConnection.EndCalls(RpcStatus status, Func<string, bool>? ifAll)
     {
         LocalStream[] streams = Snapshot();
         if (ifAll is null || streams.All(stream => stream.IsCallOf(ifAll)))

@@ -140,7 +140,7 @@ internal sealed class LocalStream : IStreamHost
     public void EndCall(RpcStatus status) => _stream.Handler?.EndCall(status);
 
     /// <inheritdoc cref="IStreamHandler.IsCallOf"/>
-    public bool IsCallOf(Func<RpcMethod, bool> matches) => _stream.Handler?.IsCallOf(matches) == true;
+    public bool IsCallOf(Func<string, bool> matches) => _stream.Handler?.IsCallOf(matches) == true;
 
     /// <summary>Cancels the call if it is open. Its buffers are released once the handler has ended too.</summary>
     public void Close()

@@ -48,6 +48,6 @@ internal sealed class RpcServerOptions : HttpServerOptions
     /// <summary>Status of the calls that are still open when the server stops waiting for them.</summary>
     public RpcStatus ShutdownStatus { get; init; } = new(RpcStatusCode.Unavailable, "transport is closing");
 
-    /// <summary>Says which calls may never end by themselves, so that a stop does not wait for them.</summary>
-    public Func<RpcMethod, bool> IsEndless { get; init; } = static _ => false;
+    /// <summary>Says by its name whether a method may never end by itself, so that a stop does not wait.</summary>
+    public Func<string, bool> IsEndless { get; init; } = static _ => false;
 }

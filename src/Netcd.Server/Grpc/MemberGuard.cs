@@ -51,7 +51,7 @@ internal sealed class MemberGuard : RpcInterceptor, IDisposable
 
     /// <summary>Whether a gRPC client has a watch or a similar call open over TCP.</summary>
     internal bool HasLastingClients =>
-        _open.Any(static call => call.RemoteAddress is not null && CallKinds.IsEndless(call.Method));
+        _open.Any(static call => call.RemoteAddress is not null && CallKinds.IsEndless(call.Method.Name));
 
     /// <inheritdoc/>
     public override void OnStarted(RpcCall call)

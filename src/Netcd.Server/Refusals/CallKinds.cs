@@ -40,8 +40,8 @@ internal static class CallKinds
     };
 
     /// <summary>Returns whether a call of a method may stay open for as long as its client likes.</summary>
-    public static bool IsEndless(RpcMethod method) =>
-        method.Name is "Watch" or "LeaseKeepAlive" or "Observe" or "Lock" or "Campaign";
+    public static bool IsEndless(string methodName) =>
+        methodName is "Watch" or "LeaseKeepAlive" or "Observe" or "Lock" or "Campaign";
 
     /// <summary>Returns whether a call asks to fail instead of waiting if the member has no leader.</summary>
     public static bool RequiresLeader(RpcCall call) => call.GetMetadata("hasleader") == "true";
