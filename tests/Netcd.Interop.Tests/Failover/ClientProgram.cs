@@ -36,6 +36,7 @@ internal sealed class ClientProgram : IAsyncDisposable
                 log.Add(new(name, at, result == "ok", detail));
             }
         };
+        _process.ErrorDataReceived += (_, line) => log.AddErrorLine(line.Data ?? "");
         _process.Start();
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();

@@ -5,17 +5,41 @@ namespace Netcd.Interop.Tests.Failover;
 /// <summary>Collects the outcomes of the operations of running clients. Thread-safe.</summary>
 internal sealed class OperationLog
 {
+    private const int KeptErrorLines = 60;
+
     private readonly ConcurrentQueue<Operation> _operations = new();
+    private readonly ConcurrentQueue<string> _errorLines = new();
 
     public IEnumerable<Operation> All => _operations;
 
     public void Add(Operation operation) => _operations.Enqueue(operation);
 
+    /// <summary>Keeps the latest lines of standard error, which explain a client that does not start.</summary>
+    public void AddErrorLine(string line)
+    {
+        _errorLines.Enqueue(line);
+        if (_errorLines.Count > KeptErrorLines)
+        {
+            _errorLines.TryDequeue(out _);
+        }
+    }
+
     /// <summary>Waits until each operation has succeeded once.</summary>
-    public Task StartedAsync(string[] names) => Poll.UntilAsync(
-        "the clients",
-        ProcessCluster.Patience,
-        () => Task.FromResult(names.All(name => _operations.Any(each => each.Name == name && each.Succeeded))));
+    public async Task StartedAsync(string[] names)
+    {
+        try
+        {
+            await Poll.UntilAsync("the clients", ProcessCluster.Patience, () => Task.FromResult(Missing() is []));
+        }
+        catch (TimeoutException)
+        {
+            IEnumerable<string> lines = Missing().Select(
+                name => $"{name} never succeeded. {_operations.LastOrDefault(o => o.Name == name)?.Detail}");
+            Assert.Fail(string.Join('\n', lines.Concat(_errorLines)));
+        }
+
+        string[] Missing() => [.. names.Except(_operations.Where(static o => o.Succeeded).Select(static o => o.Name))];
+    }
 
     /// <summary>Waits until each operation has succeeded repeatedly since a time. None may fail.</summary>
     public Task ExpectSuccessAsync(DateTimeOffset since, int times, params string[] names) =>
