@@ -56,7 +56,6 @@ def main() -> int:
         checks: list[str] = []
         for path in sorted((ROOT / "src/Netcd.Rpc/Certificates/Verification").glob("*.cs")):
             (work / path.name).write_text(instrument(path, checks))
-        shutil.copy(ROOT / "src/Netcd.Rpc/OpenSslLibrary.cs", work)
         shutil.copy(ROOT / "tools/certificates/Removal.cs", work)
         shutil.copy(ROOT / "tests/Netcd.Server.Tests/Tls/Chains/ChainCase.cs", work)
         (work / "removal.csproj").write_text(PROJECT)
