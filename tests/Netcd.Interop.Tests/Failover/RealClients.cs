@@ -24,6 +24,7 @@ internal sealed class RealClients : IAsyncDisposable
     /// <summary>These wait for a change that comes only after the outage, so they are silent until then.</summary>
     private static readonly string[] Waiting = ["go/quiet-watch", "go/waiter", "node/quiet-watch", "node/waiter"];
 
+    private static readonly string[] Kubernetes = ["kubernetes/write", "kubernetes/read", "kubernetes/leader-watch"];
     private static readonly string[] Locks = ["go-one", "go-all", "node-one", "node-all"];
     private static readonly bool HasKubernetes = Environment.GetEnvironmentVariable("KUBE") is not null;
 
@@ -41,6 +42,12 @@ internal sealed class RealClients : IAsyncDisposable
     /// <summary>Starts the clients, and compacts the revisions at which the quiet ones began to wait.</summary>
     public async Task StartAsync()
     {
+        // An API server needs several seconds of CPU time to start, which the other clients would not leave it.
+        if (HasKubernetes)
+        {
+            await Task.WhenAll(_logs.Keys.Select(StartApiServerAsync));
+        }
+
         foreach (string name in Locks)
         {
             await _operator.Kv.PutAsync($"election/{name}/holder", "");
@@ -48,7 +55,7 @@ internal sealed class RealClients : IAsyncDisposable
 
         foreach ((string variant, OperationLog log) in _logs)
         {
-            Start(variant, log, variant == One ? _cluster.Urls[..1] : _cluster.Urls);
+            Start(variant, log, UrlsOf(variant));
         }
 
         await Task.WhenAll(_logs.Select(static pair => pair.Value.StartedAsync(RepeatedBy(pair.Key))));
@@ -98,7 +105,7 @@ internal sealed class RealClients : IAsyncDisposable
     [
         .. Repeated,
         .. variant == One ? ["python-etcd3/put", "python-etcd3/read"] : Array.Empty<string>(),
-        .. HasKubernetes ? ["kubernetes/write", "kubernetes/read", "kubernetes/leader-watch"] : Array.Empty<string>(),
+        .. HasKubernetes ? Kubernetes : [],
     ];
 
     private void Start(string variant, OperationLog log, string[] urls)
@@ -108,11 +115,16 @@ internal sealed class RealClients : IAsyncDisposable
         _programs.Add(ClientProgram.Script(log, "grpc_clients.py", variant, list));
         _programs.Add(ClientProgram.Script(log, "node_client.mjs", variant, list));
         _programs.Add(new DotnetEtcdClient(log, urls));
-        if (HasKubernetes)
-        {
-            string directory = Directory.CreateDirectory(_folder[variant]).FullName;
-            int port = FreePorts.Take(1)[0];
-            _programs.Add(ClientProgram.Script(log, "api_server.py", variant, list, $"{port}", directory));
-        }
     }
+
+    private Task StartApiServerAsync(string variant)
+    {
+        string list = string.Join(',', UrlsOf(variant));
+        string directory = Directory.CreateDirectory(_folder[variant]).FullName;
+        int port = FreePorts.Take(1)[0];
+        _programs.Add(ClientProgram.Script(_logs[variant], "api_server.py", variant, list, $"{port}", directory));
+        return _logs[variant].StartedAsync(Kubernetes);
+    }
+
+    private string[] UrlsOf(string variant) => variant == One ? _cluster.Urls[..1] : _cluster.Urls;
 }

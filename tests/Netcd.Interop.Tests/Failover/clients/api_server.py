@@ -74,3 +74,5 @@ report("leader-watch", time.time())
 for line in server.stderr:
     if "watch chan error" in line:
         report("leader-watch", time.time(), line.strip())
+    elif line.startswith(("E", "F")):
+        print(line, end="", file=sys.stderr)
