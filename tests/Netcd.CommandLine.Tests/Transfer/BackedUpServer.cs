@@ -43,11 +43,20 @@ internal sealed class BackedUpServer : IAsyncDisposable
     public async Task<long> PutAsync(string key, string value) =>
         (await Client.Kv.PutAsync(key, value)).Header.Revision;
 
-    /// <summary>Waits until the backup has the current revision, and returns a time with that state.</summary>
-    public async Task<string> RecordedAsync()
+    /// <summary>Waits until the backup has the current revision.</summary>
+    public async Task RecordedAsync()
     {
         long revision = (await Client.Kv.GetAsync("any")).Header.Revision;
         await Soon.TrueAsync(() => Directory.Exists(Location) && Chains.Any(chain => chain.LastRevision >= revision));
+    }
+
+    /// <summary>Waits until the backup covers a time with the current state, and returns that time.</summary>
+    /// <remarks>A segment can have changes from after its end, so the current revision alone is not enough.</remarks>
+    public async Task<string> RecordedTimeAsync()
+    {
+        await RecordedAsync();
+        DateTimeOffset now = DateTimeOffset.UtcNow;
+        await Soon.TrueAsync(() => Chains.Any(chain => chain.End >= now));
         return Chains.Max(static chain => chain.End).ToString("o");
     }
 

@@ -19,10 +19,10 @@ public sealed class PastTests
         await using BackedUpServer server = await BackedUpServer.StartAsync();
         await server.PutAsync("app/limit", "ten");
         await server.PutAsync("app/owner", "billing");
-        string first = await server.RecordedAsync();
+        string first = await server.RecordedTimeAsync();
         await server.PutAsync("app/limit", "twenty");
         await server.Client.Kv.DeleteAsync("app/owner");
-        string second = await server.RecordedAsync();
+        string second = await server.RecordedTimeAsync();
         await server.PutAsync("app/later", "new");
 
         using var json = JsonDocument.Parse((await server.RunAsync("history", "app/limit", "-w=json")).Output);
