@@ -1,4 +1,5 @@
 using Netcd.Core.Membership;
+using Netcd.Core.State.Membership;
 using Netcd.Core.State.V2;
 using Netcd.Core.Tests.Clusters;
 using Netcd.Protocol.Codec;
@@ -25,6 +26,48 @@ public sealed class VersionKeepingTests
 
         cluster.Restart(member, member.Options with { Release = null });
         Assert.Same(release, member.Member!.Membership.Release);
+    }
+
+    [Theory]
+    [InlineData("3.5")]
+    [InlineData("3.7")]
+    public void Choice_of_a_replaced_leader_does_not_lower_the_version(string version)
+    {
+        EtcdRelease release = EtcdRelease.Parse(version)!;
+        var cluster = new TestCluster(1, 3, o => o with { Release = release });
+        cluster.Network.CallTime = TimeSpan.FromMilliseconds(100);
+        cluster.Members[0].Start();
+        cluster.Members[1].Start();
+        cluster.Run(() => cluster.Leader?.Log.Has("setting up initial cluster version") == true);
+        TestMember first = cluster.Leader!;
+        cluster.Network.Isolate(first.Url, cluster.Members.Select(static m => m.Url));
+        cluster.Members[2].Start();
+        cluster.Run(() => cluster.Running.Any(m => m != first && m.Member!.Raft.View.IsLeader));
+
+        cluster.Network.Delay = (from, _) => TimeSpan.FromMilliseconds(from == first.Url ? 500 : 0);
+        cluster.Network.HealAll();
+        MembershipView View() => cluster.Members[2].Member!.Membership.View;
+        cluster.Run(() => View().ClusterVersion == release.Line);
+
+        Assert.False(cluster.Schedule.TryRun(() => View().ClusterVersion != release.Line, TimeSpan.FromSeconds(10)));
+    }
+
+    [Fact]
+    public void Leader_whose_choice_is_committed_late_does_not_lower_the_version()
+    {
+        var cluster = new TestCluster(1, 3, o => o with { Release = EtcdRelease.V37 });
+        cluster.Members.ToList().ForEach(static m => m.Start());
+        cluster.Run(() => cluster.Leader?.Log.Has("setting up initial cluster version") == true);
+        TestMember leader = cluster.Leader!;
+        TestMember[] followers = [.. cluster.Members.Where(m => m != leader)];
+        followers[0].SlowLoop = ("wal", TimeSpan.FromSeconds(15));
+        followers[1].Kill();
+        cluster.RunFor(TimeSpan.FromSeconds(14));
+
+        followers[0].SlowLoop = default;
+        cluster.RunFor(TimeSpan.FromSeconds(30));
+
+        Assert.Equal(EtcdRelease.V37.Line, leader.Member!.Membership.View.ClusterVersion);
     }
 
     [Theory]

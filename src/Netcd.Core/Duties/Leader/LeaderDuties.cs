@@ -57,7 +57,7 @@ internal sealed class LeaderDuties(RaftLoop raft, Lessor lessor, AutoCompactor[]
         if (view.IsLeader && view.Term == term)
         {
             lessor.Promote(LeaseExtension, () => raft.View is { IsLeader: true } now && now.Term == term);
-            versions.Look();
+            versions.OnTermApplied(term);
         }
     }
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using Google.Protobuf;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Duties.Recovery;
 using Netcd.Core.Membership;
@@ -53,7 +54,9 @@ internal sealed class MemberAnnouncer(MemberOptions options, ClusterMembership m
         for (TimeSpan pause = FirstRetry; ; pause = pause * 2 < LongestRetry ? pause * 2 : LongestRetry)
         {
             bool isV3 = await Form.IsV3Async(cancellation);
-            ApplyResult result = await (isV3 ? proposer.ProposeAsync(InternalRequestKind.ClusterMemberAttrSet, Attributes()) : PutAsync(path, OldAttributes()));
+            ApplyResult result = await (isV3
+                ? proposer.ProposeAsync(InternalRequestKind.ClusterMemberAttrSet, Attributes())
+                : proposer.ProposeAsync(Put(path, OldAttributes())));
             cancellation.ThrowIfCancellationRequested();
             if (result.Error == EtcdError.None)
             {
@@ -73,8 +76,8 @@ internal sealed class MemberAnnouncer(MemberOptions options, ClusterMembership m
         }
     }
 
-    /// <summary>Proposes a cluster version.</summary>
-    public async Task ProposeClusterVersionAsync(EtcdVersion version)
+    /// <summary>Proposes a cluster version, unless this member no longer leads in the term of its choice.</summary>
+    public async Task ProposeClusterVersionAsync(EtcdVersion version, ulong term)
     {
         bool isV3 = await Form.IsV3Async(Stopping);
         EtcdVersion? current = membership.View.ClusterVersion;
@@ -87,9 +90,12 @@ internal sealed class MemberAnnouncer(MemberOptions options, ClusterMembership m
             log.Info($"updating cluster version using {Api(isV3)} API", [("from", current.Value.MajorMinor), ("to", version.MajorMinor)]);
         }
 
-        ApplyResult result = await (isV3
-            ? proposer.ProposeAsync(InternalRequestKind.ClusterVersionSet, new ClusterVersionSetRequest { Ver = version.ToString() })
-            : PutAsync(MembershipPaths.Version, version.ToString()));
+        var request = new ClusterVersionSetRequest { Ver = version.ToString() };
+        ApplyResult result = await proposer.ProposeAsLeaderAsync(
+            isV3
+                ? id => InternalRequestWriter.Encode(InternalRequestKind.ClusterVersionSet, request.ToByteArray(), id)
+                : Put(MembershipPaths.Version, request.Ver),
+            term);
         if (result.Error == EtcdError.None)
         {
             log.Info("cluster version is updated", [("cluster-version", version.MajorMinor)]);
@@ -103,6 +109,6 @@ internal sealed class MemberAnnouncer(MemberOptions options, ClusterMembership m
 
     private string OldAttributes() => Encoding.UTF8.GetString(MemberJson.WriteAttributes(new MemberAttributes(options.Name, [.. options.ClientUrls])));
 
-    private ValueTask<ApplyResult> PutAsync(string path, string value) =>
-        proposer.ProposeAsync(id => V2RequestCodec.Encode(new V2Request { Id = id, Method = V2Request.Put, Path = path, Value = value }));
+    private static Func<ulong, byte[]> Put(string path, string value) =>
+        id => V2RequestCodec.Encode(new V2Request { Id = id, Method = V2Request.Put, Path = path, Value = value });
 }

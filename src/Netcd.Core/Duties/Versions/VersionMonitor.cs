@@ -25,6 +25,8 @@ internal sealed class VersionMonitor(
     private readonly PeerSurvey _survey = new(environment.Calls, environment.Log);
     private readonly ILog _log = environment.Log;
     private bool _isHeldByV2;
+    private ulong _appliedTerm;
+    private EtcdVersion? _lastLowest;
 
     /// <summary>Returns whether the cluster has v2 keys that its operator has not chosen to ignore.</summary>
     public required Func<bool> KeepsV2Keys { get; init; }
@@ -38,14 +40,28 @@ internal sealed class VersionMonitor(
         }
     }
 
-    /// <summary>Looks now, if this member leads. Thread-safe.</summary>
-    public void Look() => environment.Tasks.RunAlone(TaskName, CheckAsync);
+    /// <summary>
+    /// Looks now, because this member leads and has applied all earlier terms. Until then, it may not know the
+    /// cluster's version. Thread-safe.
+    /// </summary>
+    public void OnTermApplied(ulong term)
+    {
+        Volatile.Write(ref _appliedTerm, term);
+        environment.Tasks.RunAlone(TaskName, CheckAsync);
+    }
 
     private async Task CheckAsync(CancellationToken stopping)
     {
-        if (raft.View.IsLeader && Choose(await AskAllAsync(stopping)) is { } version && raft.View.IsLeader)
+        if (!raft.View.IsLeader)
         {
-            await announcer.ProposeClusterVersionAsync(version);
+            return;
+        }
+
+        PeerVersions?[] versions = await AskAllAsync(stopping);
+        ulong term = Volatile.Read(ref _appliedTerm);
+        if (raft.View is { IsLeader: true } view && view.Term == term && Choose(versions) is { } version)
+        {
+            await announcer.ProposeClusterVersionAsync(version, term);
         }
     }
 
@@ -58,6 +74,10 @@ internal sealed class VersionMonitor(
             // An absent member was restored from the same snapshot.
             return ClusterVersionRules.Lowest(versions.Select(v => v?.Server ?? restored.ToString()));
         }
+
+        // An earlier choice of the first version may still be on its way, and the minimum must not follow it.
+        _lastLowest = lowest ?? _lastLowest;
+        lowest = view.ClusterVersion is null ? _lastLowest : lowest;
 
         // Members that joined without data could not check for v2 keys when they started.
         EtcdVersion? wanted = ClusterVersionRules.Proposal(_membership.Release, view, lowest);

@@ -128,6 +128,17 @@ internal sealed class Proposer
         return Propose(id, encode(id));
     }
 
+    /// <summary>Proposes an entry that is valid only while this member leads in <paramref name="term"/>.</summary>
+    /// <param name="encode">Encodes the entry under the ID that it is given.</param>
+    /// <param name="term">The term in which the entry was decided.</param>
+    public ValueTask<ApplyResult> ProposeAsLeaderAsync(Func<ulong, byte[]> encode, ulong term)
+    {
+        ulong id = _ids.Next();
+        ValueTask<ApplyResult> result = _pending.Register(id);
+        _raft.ProposeAsLeader(id, encode(id), term);
+        return result;
+    }
+
     /// <summary>Proposes a change of the membership; the response is the membership after it.</summary>
     public ValueTask<ApplyResult> ProposeAsync(MembershipChange change)
     {
