@@ -69,20 +69,25 @@ internal sealed record StoredDatabase(ulong AppliedIndex, bool HoldsKeys, Member
         {
             AppliedTerm = TermIn(reader),
             NewestKey = NewestKeyIn(reader),
-            Emulated = EtcdRelease.Parse(
-                Encoding.UTF8.GetString(reader.Get(BucketId.Meta, MembershipPaths.EmulatedVersionKey) ?? [])),
+            Emulated = EmulatedIn(reader),
         };
     }
 
     /// <summary>Returns the term of the last applied entry, or 0 if it is not known.</summary>
     /// <remarks>
     /// etcd 3.4 does not know that record. It can inherit one with a snapshot, and then keeps it unchanged while it
-    /// applies entries. No such member can have written a database whose cluster version is later.
+    /// applies entries. No such member can have written a database that is for a later version, or that is from before
+    /// the first leader has set a cluster version.
     /// </remarks>
-    public static ulong TermIn(BoltReader reader) =>
-        MembershipReader.FromBackend(reader).ClusterVersion >= EtcdRelease.V35.Line
-            ? reader.Number(BucketNames.Term)
-            : 0;
+    public static ulong TermIn(BoltReader reader)
+    {
+        EtcdVersion? version = MembershipReader.FromBackend(reader).ClusterVersion;
+        version = version == EtcdVersion.MinCluster ? EmulatedIn(reader)?.Line ?? version : version;
+        return version is null || version >= EtcdRelease.V35.Line ? reader.Number(BucketNames.Term) : 0;
+    }
+
+    private static EtcdRelease? EmulatedIn(BoltReader reader) =>
+        EtcdRelease.Parse(Encoding.UTF8.GetString(reader.Get(BucketId.Meta, MembershipPaths.EmulatedVersionKey) ?? []));
 
     private static byte[]? NewestKeyIn(BoltReader reader)
     {

@@ -1,4 +1,5 @@
 using Netcd.Core.Bootstrap;
+using Netcd.Core.Membership;
 using Netcd.Core.Tests.Clusters;
 using Netcd.Protocol.Errors;
 using Netcd.TestSupport;
@@ -73,6 +74,33 @@ public sealed class LostFilesInClusterTests
 
         _cluster.Schedule.Run(() => _cluster.Members.All(static m => m.StartError is not null), TimeSpan.FromSeconds(60));
         Assert.All(_cluster.Members, static m => Assert.Contains("entries were lost", Assert.IsType<BootstrapException>(m.StartError).Message, StringComparison.Ordinal));
+    }
+
+    /// <summary>The older WAL is long enough, but only with entries that a later leader has replaced.</summary>
+    [Fact]
+    public void Older_wal_with_replaced_entries_is_refused_before_all_members_have_met()
+    {
+        var cluster = new TestCluster(31, 5);
+        TestMember[] present = [.. cluster.Members.Skip(1)];
+        Array.ForEach(present, static m => m.Start());
+        cluster.Run(() => present.All(static m => m.IsAnnounced));
+        TestMember victim = cluster.Leader!;
+        cluster.Network.Isolate(victim.Url, present.Select(static m => m.Url));
+        cluster.Do(() => Task.WhenAll(Enumerable.Range(0, 30).Select(_ => victim.PutAsync("lost", "v"))));
+        victim.Stop();
+        DirectoryImage before = DirectoryImage.Of(victim.Disk, "/data");
+        cluster.Network.HealAll();
+        victim.Start();
+        cluster.Run(() => victim.IsAnnounced);
+        Assert.Equal(EtcdVersion.MinCluster, victim.Member!.Membership.View.ClusterVersion);
+        victim.Stop();
+
+        DirectoryImage now = DirectoryImage.Of(victim.Disk, "/data");
+        victim.Disk = new FileLoss("older", "there", "there").ApplyTo(now, before).ToDisk();
+        victim.Start();
+
+        cluster.Schedule.TryRun(() => victim.StartError is not null, TimeSpan.FromSeconds(10));
+        Assert.Contains("has term", Assert.IsType<BootstrapException>(victim.StartError).Message);
     }
 
     /// <summary>Each copy is sound, but two are of an earlier time: what they lack cannot be known, what they have must stay, and the third must not show anything else.</summary>
