@@ -61,6 +61,10 @@ public sealed class KnownSeedsTests
     [InlineData("availability", 1232792031, "a slow disk was not slow enough to be noticed before the verdict")]
     [InlineData("releases", 956287757, "a checker overlooked an upgrade that a snapshot had covered")]
     [InlineData("snapshot-index", 832106789, "a checker crashed while two members were restarting")]
+    [InlineData("lost-files", 668694206, "a member without a cluster version started on an older WAL")]
+    [InlineData("recovery", 668694206, "the choice of a replaced leader lowered the cluster version")]
+    [InlineData("disk-errors", 668694236, "the simulator failed a write after it had ended all faults")]
+    [InlineData("guards", 90443052, "the simulator damaged only the padding of a WAL record")]
     public void Seeds_that_failed_hold(string profile, int seed, string what)
     {
         RunResult result = new SimulationRun(new RunOptions(Profiles.Find(profile)!, seed)).Run();

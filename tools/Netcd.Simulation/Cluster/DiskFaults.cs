@@ -52,6 +52,13 @@ internal sealed class DiskFaults(SimMachine machine, SimSchedule schedule)
         _failingPath = path;
     }
 
+    /// <summary>Ends all faults, including the failures that no write or sync has met yet.</summary>
+    public void Heal()
+    {
+        (IsFull, Slowness, StuckUntil) = (false, 1, 0);
+        _syncsUntilFailure = _writesUntilFailure = long.MaxValue;
+    }
+
     /// <summary>A process ended: what it met does not excuse the next one.</summary>
     internal void Forget()
     {

@@ -49,9 +49,7 @@ internal sealed partial class FaultInjector(SimCluster cluster, IReadOnlyList<Fa
             machine.Disk.CrashAtEffect = long.MaxValue;
             machine.TurnDelay = TimeSpan.Zero;
             machine.SlowLoop = default;
-            machine.Faults.IsFull = false;
-            machine.Faults.Slowness = 1;
-            machine.Faults.StuckUntil = 0;
+            machine.Faults.Heal();
             machine.ClockRate = 1;
             if (machine.Process is { } process)
             {

@@ -30,7 +30,7 @@ internal sealed class FileSlips(StoryCluster story)
         "damaged-markers" => FlipBit(Stopped(3), "/data/member/markers", 0),
         "database-without-wal" => Change(Stopped(1), static disk => disk.DeleteDirectory(Wal)),
         "misplaced-data" => Reconfigure(Stopped(1), static o => o with { DataDirectory = "/data/etcd" }),
-        "damaged-wal" => FlipBit(Stopped(3), Wal + "/0000000000000000-0000000000000000.wal", 200),
+        "damaged-wal" => DamageWal(Stopped(3)),
         "foreign-database" => SwapDatabase(),
         "database-ahead-of-wal" => RollBack(Wal),
         "commit-ahead-of-wal" => RaiseCommit(Stopped(3)),
@@ -92,6 +92,17 @@ internal sealed class FileSlips(StoryCluster story)
 
     private SimMachine FlipBit(SimMachine machine, string path, int from, int to = 1000) => Change(
         machine, disk => disk.Corrupt(path, story.Random.Next(from, Math.Min(to, disk.ReadFile(path).Length))));
+
+    /// <summary>Changes eight bytes, because up to seven can be the padding of a record, which nobody reads.</summary>
+    private SimMachine DamageWal(SimMachine machine)
+    {
+        foreach (int offset in Enumerable.Range(story.Random.Next(200, 1000), 8))
+        {
+            machine.Disk.Corrupt(Wal + "/0000000000000000-0000000000000000.wal", offset);
+        }
+
+        return machine;
+    }
 
     private SimMachine SwapDatabase()
     {
