@@ -140,32 +140,39 @@ internal sealed class RecordDecoder
     /// </summary>
     private void CheckEnd()
     {
-        if (LengthOf(_reader.Read(RecordFrame.LongestPrefix).Span) is not null)
+        if (RecordFrame.ImpliedLength(InSector(_reader.Read(RecordFrame.LongestPrefix).Span)) is not null)
         {
             throw Malformed("has no length");
         }
     }
 
     /// <summary>
-    /// Checks a length field against the record's own fields. Both are written together, so a contradiction means
-    /// damage rather than a torn write, and the log must not be truncated.
+    /// Checks a length field against the record's own fields. A torn write can only leave zeros in place of those in
+    /// the next sector. So a contradiction means damage, as do invalid fields if records follow, and the log must not
+    /// be truncated.
     /// </summary>
     private void CheckLength(ReadOnlySpan<byte> record, long length)
     {
-        if (LengthOf(record) is { } implied && implied != length)
+        record = record[..Math.Min(RecordFrame.LongestPrefix, record.Length)];
+        ReadOnlySpan<byte> near = InSector(record);
+        bool mayBeTorn = near.Length < record.Length && !record[near.Length..].ContainsAnyExcept((byte)0);
+        long? implied = RecordFrame.ImpliedLength(mayBeTorn ? near : record);
+        if (implied is not null && implied != length)
         {
             throw Malformed($"is damaged: its frame declares {length} bytes, but its content implies {implied}");
         }
+
+        if (implied is null && !mayBeTorn && TrailingGarbage.HasRecord(_files[Segment], ValidEnd))
+        {
+            throw Malformed("is damaged, and other records follow it");
+        }
     }
 
-    /// <summary>
-    /// Returns the length that the record's own fields imply. Returns null if they are invalid or extend beyond the
-    /// length field's sector, where a torn write could have lost them.
-    /// </summary>
-    private long? LengthOf(ReadOnlySpan<byte> record)
+    /// <summary>Returns the part of a record that shares a sector with its length field.</summary>
+    private ReadOnlySpan<byte> InSector(ReadOnlySpan<byte> record)
     {
         int left = (int)(SectorSize - ((ValidEnd + FrameHeader) % SectorSize)) % SectorSize;
-        return RecordFrame.ImpliedLength(record[..Math.Min(left, record.Length)]);
+        return record[..Math.Min(left, record.Length)];
     }
 
     /// <summary>

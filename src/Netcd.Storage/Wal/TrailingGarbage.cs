@@ -20,31 +20,30 @@ internal static class TrailingGarbage
     /// </summary>
     public static bool BeginsAt(IDiskFile file, long end)
     {
-        if (end % SectorSize == 0)
-        {
-            return false;
-        }
+        byte[] first = new byte[Window];
+        file.Read(first, end);
+        return end % SectorSize != 0 && ImpliedLength(first) is null && !IsPlausibleLength(first, file.Length - end)
+            && !HasRecord(file, end);
+    }
 
+    /// <summary>Returns whether a frame whose length agrees with its record begins at or after a position.</summary>
+    public static bool HasRecord(IDiskFile file, long start)
+    {
         byte[] block = new byte[BlockSize + Window];
-        for (long offset = end; offset < file.Length; offset += BlockSize)
+        for (long offset = start; offset < file.Length; offset += BlockSize)
         {
             block.AsSpan(file.Read(block, offset)).Clear();
-            if (offset == end && (ImpliedLength(block) is not null || IsPlausibleLength(block, file.Length - end)))
-            {
-                return false;
-            }
-
             for (int at = 0; at < BlockSize; at += RecordDecoder.FrameHeader)
             {
                 ReadOnlySpan<byte> frame = block.AsSpan(at, Window);
                 if (ImpliedLength(frame) == LengthOf(frame))
                 {
-                    return false;
+                    return true;
                 }
             }
         }
 
-        return true;
+        return false;
     }
 
     private static long? ImpliedLength(ReadOnlySpan<byte> frame) =>

@@ -64,7 +64,7 @@ public sealed class KnownSeedsTests
     [InlineData("lost-files", 668694206, "a member without a cluster version started on an older WAL")]
     [InlineData("recovery", 668694206, "the choice of a replaced leader lowered the cluster version")]
     [InlineData("disk-errors", 668694236, "the simulator failed a write after it had ended all faults")]
-    [InlineData("guards", 90443052, "the simulator damaged only the padding of a WAL record")]
+    [InlineData("guards", 90443052, "a damaged length at the end of a WAL sector passed as a torn write")]
     public void Seeds_that_failed_hold(string profile, int seed, string what)
     {
         RunResult result = new SimulationRun(new RunOptions(Profiles.Find(profile)!, seed)).Run();

@@ -83,6 +83,42 @@ public sealed class WalScrubTests
     }
 
     [Fact]
+    public void Damage_to_a_length_and_its_record_is_not_taken_for_a_torn_write()
+    {
+        for (int entries = 1; entries < 4; entries++)
+        {
+            Written(entries, out WalPosition start);
+            for (int bit = 0; bit < 56; bit++)
+            {
+                MemoryDisk disk = Written(entries: 5, out _);
+                Overwrite(disk, start.Offset, [.. BitConverter.GetBytes(1L << bit), 0xEE]);
+
+                Assert.Equal(WalFailure.Malformed, Assert.Throws<WalException>(() => Open(disk)).Failure);
+            }
+        }
+    }
+
+    [Fact]
+    public void Bit_flip_in_a_length_is_refused_at_every_position_in_a_sector()
+    {
+        HashSet<long> positions = [];
+        for (int size = 8; size <= 560; size += 4)
+        {
+            Written(entries: 1, out WalPosition start, size);
+            positions.Add(start.Offset % 512);
+            foreach (int at in (int[])[1, 2, 4])
+            {
+                MemoryDisk disk = Written(entries: 3, out _, size);
+                disk.Corrupt($"{Directory}/0000000000000000-0000000000000000.wal", start.Offset + at, 16);
+
+                Assert.Equal(WalFailure.Malformed, Assert.Throws<WalException>(() => Open(disk)).Failure);
+            }
+        }
+
+        Assert.Equal(512 / 8, positions.Count);
+    }
+
+    [Fact]
     public void Uncached_reads_work_at_any_offset()
     {
         using var folder = new TempFolder();
@@ -100,7 +136,7 @@ public sealed class WalScrubTests
         }
     }
 
-    private static MemoryDisk Written(int entries, out WalPosition end)
+    private static MemoryDisk Written(int entries, out WalPosition end, int size = 100)
     {
         var disk = new MemoryDisk();
         disk.CreateDirectory("/data");
@@ -108,7 +144,7 @@ public sealed class WalScrubTests
         end = default;
         for (ulong index = 1; index <= (ulong)entries; index++)
         {
-            wal.Append(0, 2, index, [.. Enumerable.Repeat((byte)'x', 100)]);
+            wal.Append(0, 2, index, [.. Enumerable.Repeat((byte)'x', size)]);
             end = wal.SyncToEnd(startsSegment: false);
         }
 
