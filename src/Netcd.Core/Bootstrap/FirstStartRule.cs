@@ -27,9 +27,10 @@ internal sealed class FirstStartRule(ulong clusterId, ulong selfId, ImmutableArr
     /// <summary>Returns whether a member has published its attributes, which it does at every start.</summary>
     public static bool HasPublished(Member member) => !member.ClientUrls.IsEmpty;
 
-    /// <summary>Returns whether a response, of whichever cluster, lists a member as one that has run.</summary>
+    /// <summary>Returns whether a response, of whichever cluster, names a member as one that has run.</summary>
     public static bool Knows(PeerMembers? response, ulong id) =>
-        response?.Members.Any(member => member.Id == id && HasPublished(member)) == true;
+        response is not null
+        && (response.Started.Contains(id) || response.Members.Any(member => member.Id == id && HasPublished(member)));
 
     /// <summary>Returns whether a response proves that this member has run before.</summary>
     public bool ProvesEarlierStart(PeerMembers? response) =>
@@ -74,6 +75,7 @@ internal sealed class FirstStartRule(ulong clusterId, ulong selfId, ImmutableArr
     // The cluster ID is computed from the initial members, so any other member list is the result of a change.
     private bool HasHistory(PeerMembers response) =>
         response.Standing == PeerStanding.Replaying
+        || response.HasCommitted
         || response.Members.Any(HasPublished)
         || MemberIds.ComputeCluster(response.Members.Select(static member => member.Id)) != clusterId;
 }

@@ -103,10 +103,13 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
     {
         // These are read first, so that they never vouch for an older list.
         (PeerStanding standing, TakeoverReport? takeover) = (LostData.Standing, Takeover.Report);
-        return new PeerMembers(ClusterId, Membership.Members)
+        MembershipView view = Membership;
+        return new PeerMembers(ClusterId, view.Members)
         {
             BackupPosition = BackupPosition(),
+            HasCommitted = Bootstrap.HasCommitted,
             Standing = standing,
+            Started = [.. raft.Starts.Ids.Where(id => view.Find(id) is { ClientUrls.IsEmpty: true })],
             Takeover = takeover,
         };
     }

@@ -36,17 +36,18 @@ public sealed class VersionKeepingTests
         EtcdRelease release = EtcdRelease.Parse(version)!;
         var cluster = new TestCluster(1, 3, o => o with { Release = release });
         cluster.Network.CallTime = TimeSpan.FromMilliseconds(100);
-        cluster.Members[0].Start();
-        cluster.Members[1].Start();
-        cluster.Run(() => cluster.Leader?.Log.Has("setting up initial cluster version") == true);
+        cluster.Members.ToList().ForEach(static m => m.Start());
+        cluster.Run(() => cluster.Leader is not null);
         TestMember first = cluster.Leader!;
+        TestMember other = cluster.Members.First(m => m != first);
+        cluster.Network.Isolate(first.Url, [other.Url]);
+        cluster.Run(() => first.Log.Has("API cluster-version=3.0"));
         cluster.Network.Isolate(first.Url, cluster.Members.Select(static m => m.Url));
-        cluster.Members[2].Start();
         cluster.Run(() => cluster.Running.Any(m => m != first && m.Member!.Raft.View.IsLeader));
 
         cluster.Network.Delay = (from, _) => TimeSpan.FromMilliseconds(from == first.Url ? 500 : 0);
         cluster.Network.HealAll();
-        MembershipView View() => cluster.Members[2].Member!.Membership.View;
+        MembershipView View() => other.Member!.Membership.View;
         cluster.Run(() => View().ClusterVersion == release.Line);
 
         Assert.False(cluster.Schedule.TryRun(() => View().ClusterVersion != release.Line, TimeSpan.FromSeconds(10)));

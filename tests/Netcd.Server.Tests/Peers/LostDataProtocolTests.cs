@@ -27,6 +27,19 @@ public sealed class LostDataProtocolTests
     }
 
     [Fact]
+    public async Task Member_list_carries_what_only_the_log_shows()
+    {
+        await using PeerNode node = await PeerNode.StartAsync(1);
+        PeerMembers before = (await node.Calls.GetMembersAsync(node.Url, Timeout, default)).Value!;
+        (node.Member.HasCommitted, node.Member.Started) = (true, [1, 0xbad]);
+        PeerMembers after = (await node.Calls.GetMembersAsync(node.Url, Timeout, default)).Value!;
+
+        Assert.Equal((false, true), (before.HasCommitted, after.HasCommitted));
+        Assert.Empty(before.Started);
+        Assert.Equal([1UL, 0xbad], after.Started);
+    }
+
+    [Fact]
     public async Task Streams_open_only_between_members_of_one_bootstrap()
     {
         await using PeerNode left = await PeerNode.StartAsync(1);

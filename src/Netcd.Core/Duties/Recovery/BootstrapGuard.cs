@@ -27,6 +27,7 @@ internal sealed class BootstrapGuard : IApplier
     private readonly Markers _markers;
     private readonly WalMetadata _owner;
     private volatile StoredBootstrap? _bootstrap;
+    private volatile bool _hasCommitted;
 
     // The Raft loop owns these two. The first is true until the first request is seen or a snapshot skips it.
     private bool _awaitsFirstRequest;
@@ -40,6 +41,7 @@ internal sealed class BootstrapGuard : IApplier
         _markers = files.Markers;
         _owner = new WalMetadata(files.MemberId, files.ClusterId);
         _awaitsFirstRequest = files.AppliedTerm <= StoredBootstrap.Term;
+        _hasCommitted = !_awaitsFirstRequest;
         _awaitsHistory = files.HasNoHistory;
         _bootstrap = _awaitsHistory ? null : StoredBootstrap.Read(_markers, _owner);
         BeganEmpty = files.SnapshotIndex == 0 || _bootstrap is { BeganEmpty: true };
@@ -61,6 +63,9 @@ internal sealed class BootstrapGuard : IApplier
 
     /// <summary>Completes once the WAL durably holds an entry from a leader.</summary>
     public Task HasHistory => _hasHistory.Task;
+
+    /// <summary>Whether this member knows that an entry from a leader was committed.</summary>
+    public bool HasCommitted => _hasCommitted;
 
     /// <summary>Records the bootstrap ID that another member has sent, where 0 means that it sent none.</summary>
     /// <returns>False if that member belongs to another bootstrap.</returns>
@@ -104,6 +109,7 @@ internal sealed class BootstrapGuard : IApplier
     {
         if (_awaitsFirstRequest)
         {
+            _hasCommitted = committed.Entries.Span[^1].Term > StoredBootstrap.Term;
             FindFirstRequest(committed.Entries.Span);
         }
         else if (_bootstrap is null)
@@ -119,7 +125,7 @@ internal sealed class BootstrapGuard : IApplier
     {
         if (snapshot.Metadata.Term > StoredBootstrap.Term)
         {
-            _awaitsFirstRequest = false;
+            (_awaitsFirstRequest, _hasCommitted) = (false, true);
             OnHistory(snapshot.Metadata.Index);
             AdoptFromLeader();
         }

@@ -89,7 +89,11 @@ internal sealed partial class RaftLoop : ILogObserver
         _repairs = new RepairSnapshots(node, options, fitness, repair, world.Random, _clock);
         _renewals = new RenewalWindow(options, _clock);
         Reads = new ReadIndexQueue(_loop, world, applied, options, metrics, diagnostics);
+        Starts = new LoggedStarts(log);
     }
+
+    /// <summary>Knows which members have started, before this member has applied that.</summary>
+    public LoggedStarts Starts { get; }
 
     /// <summary>Raised on the Raft loop whenever the leader, role or term has changed.</summary>
     public event Action<RaftView>? ViewChanged
@@ -339,6 +343,7 @@ internal sealed partial class RaftLoop : ILogObserver
             Backlog = _backlog,
             Applier = applier,
             Outbox = _outgoing,
+            Starts = Starts,
         };
         _proposals = new ProposalRouter(_node, _options, _world, _clock, _pending, _metrics)
         {

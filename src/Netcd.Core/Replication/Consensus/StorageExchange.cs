@@ -37,6 +37,9 @@ internal sealed class StorageExchange(RawNode node, MemoryStorage log, ulong mem
     /// <summary>Sends the responses that are meant for other members.</summary>
     public required PeerOutbox Outbox { get; init; }
 
+    /// <summary>Sees every new entry.</summary>
+    public required LoggedStarts Starts { get; init; }
+
     /// <summary>The newest term that the WAL has recorded.</summary>
     public ulong DurableTerm { get; private set; } = node.Term;
 
@@ -44,6 +47,7 @@ internal sealed class StorageExchange(RawNode node, MemoryStorage log, ulong mem
     public void Append(in Message append)
     {
         Backlog.OnAppend(append, clock.Now);
+        Starts.Search(append.Entries.Span);
         Wal.Append(WithCommit(IsCommitNotice(append) ? append with { Responses = default } : append));
     }
 

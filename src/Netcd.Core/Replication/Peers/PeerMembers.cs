@@ -14,6 +14,12 @@ internal sealed record PeerMembers(ulong ClusterId, ImmutableArray<Member> Membe
     /// <summary>How far <see cref="Members"/> can be trusted.</summary>
     public PeerStanding Standing { get; init; }
 
+    /// <summary>Whether the member knows that an entry from a leader was committed. etcd does not tell.</summary>
+    public bool HasCommitted { get; init; }
+
+    /// <summary>Those of <see cref="Members"/> whose first start is in the log, but is not applied yet.</summary>
+    public ImmutableSortedSet<ulong> Started { get; init; } = [];
+
     /// <summary>The member's part in a takeover, or null if it has none.</summary>
     internal TakeoverReport? Takeover { get; init; }
 }

@@ -39,7 +39,9 @@ internal sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
                     new PeerMembers(cluster, MemberJson.ParseMembers(answer.Body))
                     {
                         BackupPosition = answer.BackupPosition,
+                        HasCommitted = answer.HasCommitted,
                         Standing = answer.Standing,
+                        Started = answer.Started,
                         Takeover = answer.Takeover,
                     })
                 : answer.Unexpected<PeerMembers>());
@@ -211,6 +213,10 @@ internal sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
             {
                 BackupPosition = long.TryParse(backup, CultureInfo.InvariantCulture, out long at) ? at : null,
                 AccessDigest = long.TryParse(access, CultureInfo.InvariantCulture, out long digest) ? digest : 0,
+                HasCommitted = PeerResponse.Header(response, PeerHeaders.Committed).Length > 0,
+                Started = MemberIds.TryParseAll(PeerResponse.Header(response, PeerHeaders.Started), out var ids)
+                    ? ids
+                    : [],
                 Takeover = TakeoverReport.Parse(PeerResponse.Header(response, PeerHeaders.Takeover)),
                 Standing = PeerResponse.Header(response, PeerHeaders.Standing) switch
                 {

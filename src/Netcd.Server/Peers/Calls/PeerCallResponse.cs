@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 using System.Text;
 using Netcd.Core.Replication.Peers;
@@ -20,6 +21,12 @@ internal sealed record PeerCallResponse(HttpStatusCode Status, string ClusterId,
 
     /// <summary>The standing that the member reports for its member list.</summary>
     public PeerStanding Standing { get; init; }
+
+    /// <inheritdoc cref="PeerMembers.HasCommitted"/>
+    public bool HasCommitted { get; init; }
+
+    /// <inheritdoc cref="PeerMembers.Started"/>
+    public ImmutableSortedSet<ulong> Started { get; init; } = [];
 
     /// <summary>The member's part in a takeover, or null if it reports none.</summary>
     public TakeoverReport? Takeover { get; init; }

@@ -47,6 +47,12 @@ internal static class PeerHeaders
     /// <summary>The <see cref="PeerStanding"/> of a member list, unless it is settled. Only netcd sends it.</summary>
     public const string Standing = "X-Netcd-Standing";
 
+    /// <summary>Is present if <see cref="PeerMembers.HasCommitted"/> is set. Only netcd sends it.</summary>
+    internal const string Committed = "X-Netcd-Committed";
+
+    /// <summary>The <see cref="PeerMembers.Started"/> of a member list. Only netcd sends it.</summary>
+    internal const string Started = "X-Netcd-Started";
+
     /// <summary>The <see cref="TakeoverReport"/> that accompanies a member list. Only netcd sends it.</summary>
     internal const string Takeover = "X-Netcd-Takeover";
 

@@ -27,6 +27,16 @@ internal sealed class MembersEndpoint(HttpPeerTransport transport) : IHttpHandle
             exchange.ResponseHeaders[PeerHeaders.Standing] = list.Standing.ToString();
         }
 
+        if (list.HasCommitted)
+        {
+            exchange.ResponseHeaders[PeerHeaders.Committed] = "true";
+        }
+
+        if (!list.Started.IsEmpty)
+        {
+            exchange.ResponseHeaders[PeerHeaders.Started] = MemberIds.ToList(list.Started);
+        }
+
         if (list.BackupPosition is { } position)
         {
             exchange.ResponseHeaders[PeerHeaders.BackupPosition] = position.ToString(CultureInfo.InvariantCulture);

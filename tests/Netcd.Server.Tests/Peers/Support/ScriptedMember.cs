@@ -56,7 +56,16 @@ internal sealed class ScriptedMember(ulong memberId, ulong clusterId) : IPeerHan
 
     public PeerStanding Standing { get; set; }
 
-    public PeerMembers ListMembers() => new(clusterId, Membership.Members) { Standing = Standing };
+    public bool HasCommitted { get; set; }
+
+    public ulong[] Started { get; set; } = [];
+
+    public PeerMembers ListMembers() => new(clusterId, Membership.Members)
+    {
+        Standing = Standing,
+        HasCommitted = HasCommitted,
+        Started = [.. Started],
+    };
 
     public bool Admits(ulong from, ulong bootstrapId, IReadOnlyList<string> peerUrls) => bootstrapId == BootstrapId;
 
