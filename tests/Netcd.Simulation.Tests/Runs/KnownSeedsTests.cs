@@ -65,6 +65,8 @@ public sealed class KnownSeedsTests
     [InlineData("recovery", 668694206, "the choice of a replaced leader lowered the cluster version")]
     [InlineData("disk-errors", 668694236, "the simulator failed a write after it had ended all faults")]
     [InlineData("guards", 90443052, "a damaged length at the end of a WAL sector passed as a torn write")]
+    [InlineData("wiped", 1512205387, "a wiped member voted, because its witness had not applied its first start")]
+    [InlineData("availability", 1512205467, "equally slow simulated disks looked different by chance")]
     public void Seeds_that_failed_hold(string profile, int seed, string what)
     {
         RunResult result = new SimulationRun(new RunOptions(Profiles.Find(profile)!, seed)).Run();

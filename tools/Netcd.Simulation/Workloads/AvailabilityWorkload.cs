@@ -15,6 +15,7 @@ internal sealed class AvailabilityWorkload(SimStage stage, Random random)
 {
     private static readonly TimeSpan FaultAt = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan VerdictAt = TimeSpan.FromSeconds(5.8);
+    private static readonly TimeSpan SharedSync = TimeSpan.FromMilliseconds(750);
 
     private readonly MinorityFault _fault = Enum.GetValues<MinorityFault>()[
         random.Next(Enum.GetValues<MinorityFault>().Length)];
@@ -129,20 +130,18 @@ internal sealed class AvailabilityWorkload(SimStage stage, Random random)
         _excused = _fault <= MinorityFault.Deafen ? victim : null;
 
         // A simulated sync includes whatever arrives while it waits, so an entry waits for a third of this on average.
-        TimeSpan sync = TimeSpan.FromMilliseconds(_fault == MinorityFault.SlowDisk ? 1500 : 900);
-        double slowness = sync / Cluster.Settings.SyncLatency;
+        double slowness = TimeSpan.FromMilliseconds(1500) / Cluster.Settings.SyncLatency;
         long end = Cluster.Schedule.Now + (VerdictAt - FaultAt).Ticks;
         SimNetwork network = Cluster.Network;
         foreach (SimMachine other in Cluster.Machines.Where(machine => machine != victim))
         {
             network[victim, other].IsCut = _fault is MinorityFault.Isolate or MinorityFault.Mute;
             network[other, victim].IsCut = _fault is MinorityFault.Isolate or MinorityFault.Deafen;
-            other.Faults.Slowness = _fault == MinorityFault.AllDisksSlow ? slowness : 1;
         }
 
         network[leader, follower].IsCut |= _fault is MinorityFault.BrokenLink or MinorityFault.BrokenLinkFromLeader;
         network[follower, leader].IsCut |= _fault is MinorityFault.BrokenLink or MinorityFault.BrokenLinkToLeader;
-        victim.Faults.Slowness = _fault is MinorityFault.SlowDisk or MinorityFault.AllDisksSlow ? slowness : 1;
+        victim.Faults.Slowness = _fault == MinorityFault.SlowDisk ? slowness : 1;
         victim.Faults.StuckUntil = _fault == MinorityFault.HungDisk ? end : 0;
         victim.Process!.PausedUntil = _fault == MinorityFault.Pause ? end : 0;
         if (_fault == MinorityFault.Crash)
@@ -150,9 +149,31 @@ internal sealed class AvailabilityWorkload(SimStage stage, Random random)
             victim.Kill(losePower: false);
         }
 
+        if (_fault == MinorityFault.AllDisksSlow)
+        {
+            StallAllDisks();
+        }
+
         for (int i = 0; _fault == MinorityFault.FalseRefusals && i < 15; i++)
         {
             Cluster.Schedule.Add(i * TimeSpan.FromMilliseconds(270), () => network.Refuse(follower, leader));
+        }
+    }
+
+    /// <summary>
+    /// All syncs end together. Otherwise the followers could look fast by chance, because an entry joins a simulated
+    /// sync until its very end, while it would wait for the next one on a real disk.
+    /// </summary>
+    private void StallAllDisks()
+    {
+        if (!Cluster.IsHealed)
+        {
+            foreach (SimMachine machine in Cluster.Machines)
+            {
+                machine.Faults.StuckUntil = Cluster.Schedule.Now + SharedSync.Ticks;
+            }
+
+            Cluster.Schedule.Add(SharedSync, StallAllDisks);
         }
     }
 
