@@ -45,7 +45,7 @@ internal sealed partial class ClusterFormation
             {
                 (string url, PeerMembers cluster) = running[attempt % running.Length];
                 PeerResult<ImmutableArray<Member>> result =
-                    await calls.RejoinAsync(url, AtOwnUrls(cluster.Members) ?? self, JoiningTimeout, cancellation);
+                    await RequestUnusedIdAsync(url, AtOwnUrls(cluster.Members) ?? self, cluster, cancellation);
                 if (result.Succeeded && AtOwnUrls(result.Value) is { IsStarted: false } learner)
                 {
                     log.Info("joining the cluster as a new member", [("member-id", MemberIds.ToText(learner.Id))]);

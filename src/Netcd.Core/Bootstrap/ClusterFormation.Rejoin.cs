@@ -44,7 +44,7 @@ internal sealed partial class ClusterFormation
             Member lost = Own(running.Members) ?? self;
             PeerResult<ImmutableArray<Member>> answer = asked is null
                 ? PeerResult<ImmutableArray<Member>>.NoAnswer($"no member of this cluster responds at {url}")
-                : await calls.RejoinAsync(url, lost, JoiningTimeout, cancellation);
+                : await RequestUnusedIdAsync(url, lost, asked, cancellation);
             if (answer.Succeeded && Own(answer.Value) is { IsStarted: false } successor)
             {
                 log.Warn(
@@ -75,6 +75,17 @@ internal sealed partial class ClusterFormation
             is { } running
         && Own(running.Members) is { } own
         && running.Members.Count(member => !member.IsLearner && member != own) >= 2;
+
+    /// <summary>Asks a member for a place. It may offer an ID whose earlier start only the leader has seen.</summary>
+    private async Task<PeerResult<ImmutableArray<Member>>> RequestUnusedIdAsync(
+        string url, Member lost, PeerMembers running, CancellationToken cancellation)
+    {
+        PeerResult<ImmutableArray<Member>> answer = await calls.RejoinAsync(url, lost, JoiningTimeout, cancellation);
+        return answer.Succeeded && answer.Value.FirstOrDefault(member => member.Id == lost.Id) is { } same
+            && await HasStartedBeforeAsync(running, answer.Value.Remove(same), same.Id, SurveyTimeout, cancellation)
+            ? PeerResult<ImmutableArray<Member>>.NoAnswer("only another member knows that this one has run before")
+            : answer;
+    }
 
     private async Task<PeerMembers?> FindOwnClusterAsync(string[] urls, CancellationToken cancellation)
     {

@@ -1,8 +1,9 @@
 using Netcd.Protocol.Errors;
+using Netcd.Raft;
 
 namespace Netcd.Core.Tests.Clusters;
 
-/// <summary>A member has lost its data, and the only other one that runs has not applied its earlier start.</summary>
+/// <summary>A member has lost its data, and no member that runs has applied its earlier start.</summary>
 public sealed class UnappliedStartTests
 {
     [Theory]
@@ -39,6 +40,52 @@ public sealed class UnappliedStartTests
         cluster.Schedule.TryRun(() => Refusal() is not null, TimeSpan.FromSeconds(20));
         Assert.Matches("has run before|has already been bootstrapped", Refusal()?.Message ?? "it takes part");
         Assert.Null(cluster.Leader);
+    }
+
+    [Theory]
+    [InlineData(false, false, 1)]
+    [InlineData(true, false, 1)]
+    [InlineData(true, false, 2)]
+    [InlineData(true, false, 3)]
+    [InlineData(true, true, 1)]
+    [InlineData(true, true, 2)]
+    [InlineData(true, true, 3)]
+    public void A_learner_that_lost_acknowledged_entries_does_not_reuse_its_id(bool rejoins, bool joins, int seed)
+    {
+        const string url = "http://n3:2380";
+        TestCluster cluster = new TestCluster(seed, 3, o => o with { AutoRejoin = rejoins }).Start();
+        cluster.RunFor(TimeSpan.FromSeconds(10));
+        Assert.Equal(EtcdError.None, MemberChanges.Add(cluster, 0, url, isLearner: true));
+        cluster.Agree();
+        TestMember learner = cluster.Add("n3", o => o with
+        {
+            IsNewCluster = false,
+            InitialCluster = $"{cluster.InitialCluster},n3={url}",
+            AutoRejoin = rejoins,
+            AutoJoin = joins,
+        });
+        cluster.Network.Rewrite = static message =>
+            message.Type == MessageType.MsgProp ? message with { Term = ulong.MaxValue } : message;
+        learner.Start();
+        cluster.RunFor(TimeSpan.FromSeconds(3));
+        Assert.Equal((false, true), (learner.IsAnnounced, learner.Member!.AppliedIndex.Value > 3));
+        ulong first = learner.Id;
+        learner.Crash();
+        cluster.Network.Rewrite = static message => message;
+
+        learner.Disk = new();
+        learner.Start();
+        cluster.Run(() => learner.StartError is not null || learner.IsAnnounced);
+
+        if (rejoins)
+        {
+            Assert.Null(learner.StartError);
+            Assert.NotEqual(first, learner.Id);
+        }
+        else
+        {
+            Assert.Contains("has run before", learner.StartError?.Message);
+        }
     }
 
     [Fact]

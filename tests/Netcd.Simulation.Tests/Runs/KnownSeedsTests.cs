@@ -67,6 +67,7 @@ public sealed class KnownSeedsTests
     [InlineData("guards", 90443052, "a damaged length at the end of a WAL sector passed as a torn write")]
     [InlineData("wiped", 1512205387, "a wiped member voted, because its witness had not applied its first start")]
     [InlineData("availability", 1512205467, "equally slow simulated disks looked different by chance")]
+    [InlineData("cold-damage", 1315491716, "a learner that lost its data before it had published reused its ID")]
     public void Seeds_that_failed_hold(string profile, int seed, string what)
     {
         RunResult result = new SimulationRun(new RunOptions(Profiles.Find(profile)!, seed)).Run();

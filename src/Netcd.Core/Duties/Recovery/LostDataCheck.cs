@@ -162,6 +162,9 @@ internal sealed class LostDataCheck
         {
             bool isLast = _bootstrap.HasHistory.IsCompleted;
             PeerMembers?[] responses = await survey.MembersAsync(rule.Others, ResponseTimeout, Stopping);
+
+            // After the release, what this member acknowledges counts as a start too.
+            responses = IsHeld ? responses : [.. responses.Select(static r => r is null ? r : r with { Started = [] })];
             if (responses.FirstOrDefault(response => ProvesLoss(rule, response)) is { } proof)
             {
                 throw new BootstrapException(Condemn(proof)) { Guard = "first-start" };

@@ -37,7 +37,8 @@ internal sealed class RejoinHandler(
     private async ValueTask<Result> RemoveAndAddAsync(Member lost)
     {
         EtcdError error = await raft.Reads.WaitAsync();
-        if (error == EtcdError.None && At(lost.PeerUrls) is { IsStarted: true } old)
+        if (error == EtcdError.None && At(lost.PeerUrls) is { } old
+            && (old.IsStarted || raft.Starts.Ids.Contains(old.Id)))
         {
             if (old.Id != lost.Id || old.Id == cluster.MemberId || cluster.IsConnected(old.Id))
             {

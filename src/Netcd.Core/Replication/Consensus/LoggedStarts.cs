@@ -8,16 +8,21 @@ using Netcd.Raft;
 namespace Netcd.Core.Replication.Consensus;
 
 /// <summary>
-/// Finds the members that have published their attributes in the log. A quorum has such an entry when it is committed,
-/// but only the leader is sure to have applied it. The Raft loop writes, and any thread reads.
+/// Finds the members that have started, before the applied membership shows it. They have published their attributes
+/// in the log, which a quorum has before it applies it, or they have acknowledged an entry to this member as their
+/// leader. The Raft loop writes, and any thread reads.
 /// </summary>
 internal sealed class LoggedStarts
 {
+    private const ulong BootstrapTerm = 1;
+
+    private readonly MemoryStorage _log;
     private volatile ImmutableSortedSet<ulong> _ids = [];
 
     /// <summary>Searches the entries that were not known to be committed when the member stopped.</summary>
     public LoggedStarts(MemoryStorage log)
     {
+        _log = log;
         ulong first = Math.Max(log.InitialState().HardState.Commit + 1, log.FirstIndex);
         if (first <= log.LastIndex)
         {
@@ -38,6 +43,16 @@ internal sealed class LoggedStarts
             {
                 _ids = _ids.Add(id);
             }
+        }
+    }
+
+    /// <summary>Takes a response to an append. Bootstrap entries do not count, because no leader wrote them.</summary>
+    public void OnAppendResponse(in Message response)
+    {
+        if (response is { Reject: false, Index: > 0 } && !_ids.Contains(response.From)
+            && (_log.Term(response.Index, out ulong term) != RaftError.None || term > BootstrapTerm))
+        {
+            _ids = _ids.Add(response.From);
         }
     }
 

@@ -32,6 +32,9 @@ internal sealed class PeerInbox(RawNode node, TurnClock clock)
     /// <summary>Sends the snapshots that repairing members ask for.</summary>
     public required PeerOutbox Outbox { get; init; }
 
+    /// <summary>Learns which members have acknowledged entries.</summary>
+    public required LoggedStarts Starts { get; init; }
+
     /// <summary>Takes the index up to which the leader reports that all members have the log.</summary>
     public ReplicatedIndex Replicated { get; } = new(node);
 
@@ -76,6 +79,9 @@ internal sealed class PeerInbox(RawNode node, TurnClock clock)
                 break;
             case MessageType.MsgApp:
                 LeaderCommit = Math.Max(LeaderCommit, message.Commit);
+                break;
+            case MessageType.MsgAppResp when node.Leads(message.Term):
+                Starts.OnAppendResponse(message);
                 break;
             case MessageType.MsgHeartbeat:
                 Election.OnHeartbeat(message);

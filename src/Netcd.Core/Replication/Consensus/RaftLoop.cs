@@ -363,6 +363,7 @@ internal sealed partial class RaftLoop : ILogObserver
             Repairs = _repairs,
             Followers = followers,
             Outbox = _outgoing,
+            Starts = Starts,
         };
     }
 }

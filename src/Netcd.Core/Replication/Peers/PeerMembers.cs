@@ -17,7 +17,7 @@ internal sealed record PeerMembers(ulong ClusterId, ImmutableArray<Member> Membe
     /// <summary>Whether the member knows that an entry from a leader was committed. etcd does not tell.</summary>
     public bool HasCommitted { get; init; }
 
-    /// <summary>Those of <see cref="Members"/> whose first start is in the log, but is not applied yet.</summary>
+    /// <summary>Those of <see cref="Members"/> that have started, although their attributes do not show it.</summary>
     public ImmutableSortedSet<ulong> Started { get; init; } = [];
 
     /// <summary>The member's part in a takeover, or null if it has none.</summary>
