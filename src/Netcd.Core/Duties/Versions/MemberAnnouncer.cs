@@ -91,11 +91,11 @@ internal sealed class MemberAnnouncer(MemberOptions options, ClusterMembership m
         }
 
         var request = new ClusterVersionSetRequest { Ver = version.ToString() };
-        ApplyResult result = await proposer.ProposeAsLeaderAsync(
-            isV3
-                ? id => InternalRequestWriter.Encode(InternalRequestKind.ClusterVersionSet, request.ToByteArray(), id)
-                : Put(MembershipPaths.Version, request.Ver),
-            term);
+        InternalRequestKind kind = isV3 ? InternalRequestKind.ClusterVersionSet : InternalRequestKind.None;
+        Func<ulong, byte[]> encode = isV3
+            ? id => InternalRequestWriter.Encode(kind, request.ToByteArray(), id)
+            : Put(MembershipPaths.Version, request.Ver);
+        ApplyResult result = await proposer.ProposeAsLeaderAsync(kind, encode, term);
         if (result.Error == EtcdError.None)
         {
             log.Info("cluster version is updated", [("cluster-version", version.MajorMinor)]);

@@ -129,12 +129,13 @@ internal sealed class Proposer
     }
 
     /// <summary>Proposes an entry that is valid only while this member leads in <paramref name="term"/>.</summary>
+    /// <param name="kind">The kind for the metrics, or none for a v2 request.</param>
     /// <param name="encode">Encodes the entry under the ID that it is given.</param>
     /// <param name="term">The term in which the entry was decided.</param>
-    public ValueTask<ApplyResult> ProposeAsLeaderAsync(Func<ulong, byte[]> encode, ulong term)
+    public ValueTask<ApplyResult> ProposeAsLeaderAsync(InternalRequestKind kind, Func<ulong, byte[]> encode, ulong term)
     {
         ulong id = _ids.Next();
-        ValueTask<ApplyResult> result = _pending.Register(id);
+        ValueTask<ApplyResult> result = _pending.Register(id, kind);
         _raft.ProposeAsLeader(id, encode(id), term);
         return result;
     }
