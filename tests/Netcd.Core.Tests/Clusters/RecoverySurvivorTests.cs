@@ -1,7 +1,9 @@
 using Netcd.Core.Host.Offline;
 using Netcd.Core.Replication.Peers;
 using Netcd.Protocol.Errors;
+using Netcd.Storage.Bolt;
 using Netcd.Storage.Disk.Memory;
+using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.Tests.Clusters;
 
@@ -23,6 +25,24 @@ public sealed class RecoverySurvivorTests
         wiped.Stop();
 
         Assert.False(Recover(wiped, _cluster.Members[2]).IsComplete);
+    }
+
+    [Fact]
+    public void Only_a_majority_is_complete_if_no_database_has_stored_the_bootstrap()
+    {
+        _cluster.Agree();
+        StopAll();
+        foreach (TestMember member in _cluster.Members)
+        {
+            member.Disk.Delete("/data/member/snap/db");
+            BoltDatabase.Open(member.Disk, "/data/member/snap/db", new BoltOptions(), NullLog.Instance).Dispose();
+        }
+
+        Assert.All(_cluster.Members, member =>
+        {
+            Assert.True(Recover([.. _cluster.Members.Where(other => other != member)]).IsComplete);
+            Assert.False(Recover(member).IsComplete);
+        });
     }
 
     [Fact]

@@ -68,6 +68,7 @@ public sealed class KnownSeedsTests
     [InlineData("wiped", 1512205387, "a wiped member voted, because its witness had not applied its first start")]
     [InlineData("availability", 1512205467, "equally slow simulated disks looked different by chance")]
     [InlineData("cold-damage", 1315491716, "a learner that lost its data before it had published reused its ID")]
+    [InlineData("recovery", 1563295727, "a majority was incomplete because a database had not stored the bootstrap")]
     public void Seeds_that_failed_hold(string profile, int seed, string what)
     {
         RunResult result = new SimulationRun(new RunOptions(Profiles.Find(profile)!, seed)).Run();

@@ -105,7 +105,11 @@ internal sealed record Survivor(string Directory)
         MembershipView members = StoredDatabase.Read(disk, database, log).Membership;
         var stored = new ConfState { Voters = [.. members.Voters()], Learners = [.. members.Learners()] };
         Entry[] changes = [.. content.Entries.Where(entry => entry.Type == (int)EntryType.ConfChange && entry.Index > report.ConsistentIndex)
-            .Select(static entry => new Entry { Type = EntryType.ConfChange, Index = entry.Index, Data = entry.Data })];
+            .Select(static e =>
+                new Entry { Type = EntryType.ConfChange, Term = e.Term, Index = e.Index, Data = e.Data })];
+
+        // The bootstrap adds its members one by one, but no election or write happens before it has added the last.
+        int founders = changes.Count(static change => change.Term <= StoredBootstrap.Term);
         ulong self = content.Metadata.NodeId;
         var markers = new Markers(disk, directory);
         bool isImpostor = LostDataVerdict.Parse(markers[Marker.LostData]) is { HasActed: true };
@@ -120,7 +124,11 @@ internal sealed record Survivor(string Directory)
             Name = members.Find(content.Metadata.NodeId)?.Name ?? "",
             Last = content.Entries is [.., var last] ? (last.Term, last.Index) : (start.Term, start.Index),
             CommitIndex = Math.Max(report.CommitIndex, report.ConsistentIndex),
-            Configurations = [.. Enumerable.Range(0, changes.Length + 1).Select(count => new LogConfiguration(stored, changes.AsSpan(0, count)).Voters)],
+            Configurations =
+            [
+                .. Enumerable.Range(founders, changes.Length + 1 - founders)
+                    .Select(count => new LogConfiguration(stored, changes.AsSpan(0, count)).Voters),
+            ],
         };
     }
 
