@@ -58,8 +58,8 @@ internal sealed class RestartCheck(StartFacts facts, InspectedLog log)
     public Exception? OtherDatabase() => ForeignDatabase.FindEvidence(Database, log) is not { } evidence ? null
         : new BootstrapException(
             $"the database {_options.DatabasePath} belongs to another cluster or history than the write-ahead log of "
-            + $"member {_self:x} in {_options.WalPath}: {evidence}. Move that database aside. "
-            + new RecoveryAdvice(null).Of(_self, IsAlone));
+            + $"member {_self:x} in {_options.WalPath}: {evidence}. Move aside whichever of the two is not this "
+            + $"member's current one. {new RecoveryAdvice(null).Of(_self, IsAlone)}");
 
     public Exception? DatabaseAhead() => BootstrapException.If(
         Database.AppliedIndex > log.End,

@@ -75,7 +75,7 @@ internal sealed class VersionMonitor(
             return ClusterVersionRules.Lowest(versions.Select(v => v?.Server ?? restored.ToString()));
         }
 
-        // An earlier choice of the first version may still be on its way, and the minimum must not follow it.
+        // An earlier choice of the first version may still be uncommitted, and the minimum must not follow it.
         _lastLowest = lowest ?? _lastLowest;
         lowest = view.ClusterVersion is null ? _lastLowest : lowest;
 
