@@ -69,6 +69,7 @@ public sealed class KnownSeedsTests
     [InlineData("availability", 1512205467, "equally slow simulated disks looked different by chance")]
     [InlineData("cold-damage", 1315491716, "a learner that lost its data before it had published reused its ID")]
     [InlineData("recovery", 1563295727, "a majority was incomplete because a database had not stored the bootstrap")]
+    [InlineData("sites", 308921789, "a lost member stopped because the winner crashed after reporting its removal")]
     public void Seeds_that_failed_hold(string profile, int seed, string what)
     {
         RunResult result = new SimulationRun(new RunOptions(Profiles.Find(profile)!, seed)).Run();

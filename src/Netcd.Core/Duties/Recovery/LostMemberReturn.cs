@@ -46,9 +46,9 @@ internal sealed class LostMemberReturn(MemberEnvironment environment, SelfRemova
         PeerMembers?[] lists = await new PeerSurvey(calls, NullLog.Instance)
             .MembersAsync(others, PeerSurvey.TimeoutFor(options.ElectionTimeout), stopping);
         stopping.ThrowIfCancellationRequested();
-        TakeoverReport? takeover = lists.Select(static list => list?.Takeover)
-            .Where(report => report is { IsFenced: true } && report.Lost.Contains(files.MemberId))
-            .MaxBy(static report => report!.WonAt);
+        TakeoverReport[] reports = [.. lists.Select(static list => list?.Takeover).OfType<TakeoverReport>()
+            .Where(report => report.Lost.Contains(files.MemberId))];
+        TakeoverReport? takeover = reports.Where(static r => r.IsFenced).MaxBy(static r => r.WonAt);
         if (!_hasRecorded)
         {
             (string risk, string path) = (DescribeRisk(takeover), options.DataDirectory);
@@ -66,7 +66,13 @@ internal sealed class LostMemberReturn(MemberEnvironment environment, SelfRemova
                 RestartReason.RejoinAfterTakeover, "the other members have taken over, so this one gets a new ID");
         }
 
-        removal.OnReported(by);
+        // The reporter may be the only one that knows of a takeover. If that is still open, its next report decides.
+        bool isOpen = reports.Length > 0 || others.Zip(lists).Any(peer => peer.First.Id == by && peer.Second is null);
+        if (!options.AutoJoin || !isOpen)
+        {
+            removal.OnReported(by);
+        }
+
         Volatile.Write(ref _isAsking, 0);
     }
 }
