@@ -70,6 +70,8 @@ public sealed class KnownSeedsTests
     [InlineData("cold-damage", 1315491716, "a learner that lost its data before it had published reused its ID")]
     [InlineData("recovery", 1563295727, "a majority was incomplete because a database had not stored the bootstrap")]
     [InlineData("sites", 308921789, "a lost member stopped because the winner crashed after reporting its removal")]
+    [InlineData("auth", 697819651, "a simulated snapshot never ended if its receiver was killed while it was paused")]
+    [InlineData("restores", 697819651, "a checker compared members while a snapshot was still being refused")]
     public void Seeds_that_failed_hold(string profile, int seed, string what)
     {
         RunResult result = new SimulationRun(new RunOptions(Profiles.Find(profile)!, seed)).Run();

@@ -77,7 +77,14 @@ internal sealed class SnapshotTransfer
             return;
         }
 
-        _receiver!.Process.After(TimeSpan.Zero, () =>
+        // A process that is killed while it is paused never runs the step, and the sender must still see the failure.
+        if (_receiver!.Process.PausedUntil - _cluster.Schedule.Now is > 0 and var pause)
+        {
+            _cluster.Schedule.Add(TimeSpan.FromTicks(pause), () => InReceiver(step));
+            return;
+        }
+
+        _receiver.Process.After(TimeSpan.Zero, () =>
         {
             Action next;
             try

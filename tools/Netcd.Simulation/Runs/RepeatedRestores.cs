@@ -142,6 +142,7 @@ internal sealed class RepeatedRestores(SimCluster cluster, Random random)
         }
 
         Pass(3);
+        Wait(() => _members.DistinctBy(static m => m.Member?.AppliedIndex.Value).Count() == 1, "a member stays behind");
         if (_members.Select(static m => (m.Member?.Store.CurrentRevision, m.Member?.Store.HashKv(0).Hash)).Distinct()
             .Count() > 1)
         {
