@@ -81,7 +81,7 @@ internal static class LimitsRun
         {
             await new Upkeep(etcd, options, table).AllAtOnceAsync("etcd");
         }
-        catch (RpcException e) when (e.Message.StartsWith("etcdserver: request timed out", StringComparison.Ordinal))
+        catch (RpcException e) when (StallProbe.IsTimeout(e))
         {
             // etcd serves nothing while it defragments, so this is its result for a large database.
             table.Add("etcd, all maintenance at once", e.Message);

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Google.Protobuf;
 using Netcd.Protocol.Rpc;
+using Netcd.Rpc;
 using Netcd.Rpc.Client;
 
 namespace Netcd.Bench;
@@ -43,6 +44,10 @@ internal sealed class StallProbe : IDisposable
         return (await _read, await _write);
     }
 
+    /// <summary>Whether the server gave up waiting for a request.</summary>
+    public static bool IsTimeout(RpcException error) =>
+        error.Message.StartsWith("etcdserver: request timed out", StringComparison.Ordinal);
+
     public void Dispose()
     {
         _end.Cancel();
@@ -58,7 +63,15 @@ internal sealed class StallProbe : IDisposable
         while (!_end.IsCancellationRequested || waits.Count == 0)
         {
             long sent = Stopwatch.GetTimestamp();
-            await channel.UnaryAsync($"/etcdserverpb.{method}", body);
+            try
+            {
+                await channel.UnaryAsync($"/etcdserverpb.{method}", body);
+            }
+            catch (RpcException e) when (IsTimeout(e))
+            {
+                // The timeout is the stall to be measured. etcd reaches it when a defragmentation takes seven seconds.
+            }
+
             if (Stopwatch.GetTimestamp() >= Volatile.Read(ref _from))
             {
                 waits.Add(Stopwatch.GetElapsedTime(sent).TotalMilliseconds);
