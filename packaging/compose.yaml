@@ -5,7 +5,7 @@
 # The peer ports need no password, so they listen only on a network of the members. Do not attach other services to it.
 # If its addresses are taken, set ETCD_PEER_NET to the first three numbers of another /24 network.
 x-member: &member
-  image: netcd:0.10.0
+  image: netcd:0.11.0
   pull_policy: never
   restart: unless-stopped
   secrets: [password]

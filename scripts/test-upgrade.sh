@@ -8,7 +8,7 @@
 #                                              uses the etcd in each directory, and the tools in CURRENT
 set -euo pipefail
 cd "$(dirname "$0")/.."
-readonly previous_release=7d023241
+readonly previous_release=a6157373
 
 # The members get their own network, so their ports are free, and their own process tree, so they end with the test.
 if [[ -z ${UPGRADE_WORK:-} ]]; then

@@ -210,7 +210,7 @@ spec:
               app: "etcd"
       containers:
         - name: etcd
-          image: netcd:0.10.0
+          image: netcd:0.11.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

@@ -20,7 +20,7 @@ spec:
       type: RuntimeDefault
   containers:
     - name: etcd
-      image: netcd:0.10.0-root
+      image: netcd:0.11.0-root
       imagePullPolicy: IfNotPresent
       command:
         - etcd

@@ -4,7 +4,7 @@ namespace Netcd.Release.Tests;
 public sealed class ReleaseFiles : IDisposable
 {
     /// <summary>The release that the change log describes.</summary>
-    public const string Version = "0.10.0";
+    public const string Version = "0.11.0";
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(9);
     private readonly TempFolder _folder = new();
