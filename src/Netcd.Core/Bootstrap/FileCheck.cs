@@ -32,8 +32,7 @@ internal sealed class FileCheck(StartFacts facts)
         $"{facts.Markers.DamagedFile} is damaged, or was written by a later release, so this member may have forgotten "
         + "a takeover, a repair or the loss of its data. If the cluster works without this member, "
         + $"{RecoveryAdvice.Replace("ID", _options.Name)}. Otherwise, make sure that the members that were removed "
-        + "stay stopped, and delete that file",
-        isOfLoss: true);
+        + "stay stopped, and delete that file");
 
     public Exception? DatabaseWithoutWal()
     {

@@ -12,7 +12,8 @@ namespace Netcd.Core.Bootstrap;
 /// <remarks>
 /// Markers describe one WAL, which the record <c>member/markers</c> names. They are void if that WAL was replaced:
 /// the present one has another owner, or it has no entry from a leader although the record does not say so. Only
-/// <see cref="Marker.LostData"/> outlasts its WAL, because it is about a member ID.
+/// <see cref="Marker.LostData"/> outlasts its WAL, because it is about a member ID. A file without lines is empty and
+/// not damaged: netcd 0.9 leaves one behind when it finishes a rejoin.
 /// </remarks>
 internal sealed class Markers
 {
@@ -44,7 +45,7 @@ internal sealed class Markers
         _wal = ReadWal();
         _areVoid = _wal is var (owner, isUsed) && (!(isUsed || record.Contains(Unused))
             || record.Any(line => line.StartsWith(OwnerPrefix, StringComparison.Ordinal) && line != LineOf(owner)));
-        DamagedFile = stored is not null && record.Length == 0 && !_areVoid ? _record.Path : null;
+        DamagedFile = stored is [_, ..] && record.Length == 0 && !_areVoid ? _record.Path : null;
         foreach (Marker marker in All.Where(marker => !_areVoid || marker == Marker.LostData))
         {
             // An old file is newer than the record, because it was deleted when the record took it over.
@@ -57,7 +58,7 @@ internal sealed class Markers
             {
                 _lines = _lines.Add(marker, lines);
             }
-            else if (file is not null || lines.Length > 0)
+            else if (lines.Length > 0)
             {
                 DamagedFile ??= file is null ? _record.Path : FileOf(marker).Path;
             }

@@ -114,8 +114,7 @@ internal sealed class MemberBootstrap(
                 return null;
             case (StartKind.SetAsideDamaged, _) when await _peers.IsKnownToRunningClusterAsync(cancellation):
                 log.Error(
-                    (plan.Guard == "damaged-markers" ? "a marker file" : "the WAL")
-                    + " is damaged, so this member has moved its data aside and will rejoin under a new ID; check "
+                    "the WAL is damaged, so this member has moved its data aside and will rejoin under a new ID; check "
                     + "the disk, and keep that data, because it may have writes that the cluster lacks",
                     [("path", _aside.MoveDamaged(options.DataDirectory + "/member")), ("error", plan.Cause!.Message)]);
                 return null;

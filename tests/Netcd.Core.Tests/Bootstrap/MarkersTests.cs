@@ -1,4 +1,6 @@
+using System.Text;
 using Netcd.Core.Bootstrap;
+using Netcd.Core.Host;
 using Netcd.Storage.Disk.Memory;
 using Netcd.Storage.Wal;
 using Netcd.Telemetry.Logging;
@@ -89,6 +91,41 @@ public sealed class MarkersTests
         _disk.WriteFile($"{Member}/{name}", "x\ny\nz\n"u8);
 
         Assert.Equal($"{Member}/{name}", Read().DamagedFile);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("\n")]
+    public void A_file_without_lines_is_empty(string content)
+    {
+        foreach (string name in (string[])["pending-rejoins", "revision-times", "takeover", "lost-data", "markers"])
+        {
+            _disk.WriteFile($"{Member}/{name}", Encoding.UTF8.GetBytes(content));
+        }
+
+        Assert.Null(Read().DamagedFile);
+        Assert.DoesNotContain(Enum.GetValues<Marker>(), Read().Has);
+        Read().Settle();
+        Assert.DoesNotContain("pending-rejoins", _disk.List(Member));
+    }
+
+    [Fact]
+    public void A_damaged_marker_stops_a_member_that_could_rejoin()
+    {
+        _disk.WriteFile(Record, "x\n"u8);
+        var options = new MemberOptions
+        {
+            Name = "a",
+            DataDirectory = "/data",
+            InitialCluster = "a=http://a:2380",
+            PeerUrls = ["http://a:2380"],
+            ClientUrls = [],
+            AutoRejoin = true,
+        };
+
+        StartPlan plan = StartGuards.Decide(new StartFacts(options, Read()));
+
+        Assert.Equal((StartKind.Refuse, "damaged-markers"), (plan.Kind, plan.Guard));
     }
 
     [Fact]
