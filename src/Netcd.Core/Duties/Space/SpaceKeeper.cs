@@ -131,6 +131,8 @@ internal sealed class SpaceKeeper(
 
     private async Task DefragmentAsync(SpaceFacts before)
     {
+        // During an alarm, it does not wait for a compaction. It then copies what that removes, and proves nothing.
+        bool isPremature = IsCompacting();
         try
         {
             string goal = before.HasAlarm ? "recover from the NOSPACE alarm" : "stay below the quota";
@@ -139,6 +141,7 @@ internal sealed class SpaceKeeper(
         }
         catch (IOException e)
         {
+            isPremature = false;
             _log.Warn("failed to defragment", [("error", e.Message), ("retry-interval", DefragmentationPause)]);
         }
 
@@ -146,7 +149,7 @@ internal sealed class SpaceKeeper(
         SpaceFacts after = Gather();
         bool hasFailed = before.HasAlarm ? !_decision.IsFileSmall(after)
             : after.Size >= before.Size && after.Size - after.InUse >= before.Size / 10;
-        _failedDefragmentation = hasFailed ? (_clock.GetTimestamp(), before) : null;
+        _failedDefragmentation = hasFailed && !isPremature ? (_clock.GetTimestamp(), before) : null;
     }
 
     /// <summary>First gives the others time to shrink their files, and a restarting owner time to return.</summary>
