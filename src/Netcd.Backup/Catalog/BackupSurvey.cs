@@ -14,13 +14,13 @@ internal sealed class BackupSurvey(IBackupStore store, IWorld? world, ILog log) 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
     /// <summary>Repeats the listing until it succeeds, because a store that is down may have the data.</summary>
-    public async Task<ulong[]> FindRecordersAsync(CancellationToken cancellation)
+    public async Task<(ulong[] Recorders, long Revision)> FindAsync(CancellationToken cancellation)
     {
         while (world is not null)
         {
             try
             {
-                Task<ulong[]> listing = world.RunAsync("backup survey", Read);
+                Task<(ulong[], long)> listing = world.RunAsync("backup survey", Read);
                 await listing.WaitOrCancelAsync(cancellation);
                 return await listing;
             }
@@ -38,10 +38,13 @@ internal sealed class BackupSurvey(IBackupStore store, IWorld? world, ILog log) 
         return Read();
     }
 
-    private ulong[] Read() =>
-    [
-        .. TimelineId.AllIn(store)
-            .Where(id => TimelineExtent.Of(Timeline.Read(store, id)).Revision > 1)
-            .Select(static id => id.MemberId),
-    ];
+    private (ulong[] Recorders, long Revision) Read()
+    {
+        BackupCatalog catalog = BackupCatalog.Read(store).Decided();
+        ulong[] recorders =
+            [.. catalog.Extents.Where(static extent => extent.Revision > 1).Select(static e => e.Id.MemberId)];
+
+        // If files are missing, the restore itself names them, and the moments that are left.
+        return (recorders, catalog.NewestRevision);
+    }
 }

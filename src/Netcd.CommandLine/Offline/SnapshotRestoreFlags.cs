@@ -10,7 +10,7 @@ internal static class SnapshotRestoreFlags
     /// <summary>What the help of snapshot restore says about its defaults.</summary>
     public const string Description =
         """
-        It raises the revision and marks the history as compacted, unless you give --bump-revision. For a member's
+        It raises the revision and marks the history as compacted, unless you give --bump-revision=0. For a member's
         database, it includes the v2 keys and the writes that are only in the WAL beside the file.
         """;
 
@@ -29,8 +29,8 @@ internal static class SnapshotRestoreFlags
             "peer URLs of the restored member, comma-separated", "http://localhost:2380"),
         Flag.Text("name", "name of the restored member", "default"),
         new("bump-revision", FlagKind.UInt64, "0",
-            "exact amount by which to increase the latest revision, instead of passing all revisions that clients may "
-            + "have seen (0 keeps the revisions and the history)"),
+            "least amount by which to increase the latest revision, which then also follows the clock past those of "
+            + "earlier restores (0 keeps the revisions and the history)"),
         Flag.Switch("mark-compacted",
             "mark all revisions before the new latest revision as compacted (required with --bump-revision)"),
     ];

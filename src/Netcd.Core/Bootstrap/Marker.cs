@@ -26,4 +26,7 @@ internal enum Marker
 
     /// <summary>The member has bootstrapped with a root password setting, and authentication is not on yet.</summary>
     RootPending,
+
+    /// <summary>The peers with another cluster's data, for which a member without a WAL is waiting.</summary>
+    OtherCluster,
 }

@@ -68,8 +68,11 @@ internal sealed record MemberOptions
     /// <summary><c>--force-new-cluster</c>: existing data becomes a cluster of this member alone.</summary>
     public bool ForceNewCluster { get; init; }
 
-    /// <summary>Whether a forced start leaves the revision alone, because it only prepares a restore.</summary>
+    /// <summary>Whether the start leaves the revision alone, because a tool only needs the log applied.</summary>
     public bool KeepsRevisions { get; init; }
+
+    /// <summary>The state of <c>ETCD_ROOT_PASSWORD</c>, which a guard compares with the cluster.</summary>
+    public RootPasswordUse RootPassword { get; init; }
 
     /// <summary>
     /// <c>--take-over-from</c>: the hexadecimal IDs of lost members, separated by commas. The other members remove them

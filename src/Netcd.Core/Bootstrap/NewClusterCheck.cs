@@ -46,7 +46,7 @@ internal sealed class NewClusterCheck(
     public async Task<string?> EarlierBackupAsync()
     {
         // A restored, grown or moved cluster has another ID than its flags give, so any keys count.
-        if (Backups is null || await Backups.FindRecordersAsync(cancellation) is not [_, ..] recorders)
+        if (Backups is null || await Backups.FindAsync(cancellation) is not ([_, ..] recorders, long revision))
         {
             return null;
         }
@@ -64,6 +64,8 @@ internal sealed class NewClusterCheck(
                 + "has keys. Check that the volume is mounted"
                 + (_others.IsEmpty ? "" : ", and start any members that still have their data first")
                 + $". If all data is lost, run `etcdutl restore {options.BackupArguments} "
-                + $"{RecoveryAdvice.RestoreFlags(options)}`. For a new cluster, set another --backup-to";
+                + (_others.IsEmpty ? "" : $"--revision={revision} ") + $"{RecoveryAdvice.RestoreFlags(options)}`"
+                + (_others.IsEmpty ? "" : ", and restore the other members to the same revision")
+                + ". For a new cluster, set another --backup-to";
     }
 }

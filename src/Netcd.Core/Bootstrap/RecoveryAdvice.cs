@@ -61,7 +61,8 @@ internal sealed class RecoveryAdvice(string? databasePath)
         + (options.WalDirectory is { } wal ? $"--wal-dir={ShellText.Quote(wal)} " : "")
         + $"--name={ShellText.Quote(options.Name)} "
         + $"--initial-advertise-peer-urls={ShellText.Quote(string.Join(',', options.PeerUrls))} "
-        + $"--initial-cluster={ShellText.Quote(options.InitialCluster)}";
+        + $"--initial-cluster={ShellText.Quote(options.InitialCluster)} "
+        + $"--initial-cluster-token={ShellText.Quote(options.InitialClusterToken)}";
 
     /// <summary>Returns the command that replaces a member. Without URLs, it keeps those of the old one.</summary>
     public static string ReplaceCommand(string name, IEnumerable<string> peerUrls)

@@ -57,7 +57,7 @@ internal sealed class ReplayStart(IDisk disk, string snapshotPath, string walPat
     private static bool IsV3Request(WalEntry entry) =>
         entry.Type == (int)EntryType.Normal && InternalRequestView.TryParse(entry.Data.Span, out _);
 
-    /// <summary>A takeover may have raised the revision, which only the database records.</summary>
+    /// <summary>A takeover of netcd 0.10 or earlier may have raised the revision in the database alone.</summary>
     private bool HasTakeover(IEnumerable<WalEntry> entries) =>
         TakeoverRecord.Parse(markers[Marker.Takeover]) is { } takeover
         && entries.Any(entry => entry.Type == (int)EntryType.ConfChange

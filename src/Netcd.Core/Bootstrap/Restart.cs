@@ -1,3 +1,5 @@
+using Netcd.Core.Membership;
+using Netcd.Core.Replication.Apply;
 using Netcd.Core.Replication.Consensus;
 using Netcd.Core.Runtime.World;
 using Netcd.Core.State.Backend;
@@ -58,7 +60,7 @@ internal sealed class Restart(
         }
 
         await AdoptNewDatabaseAsync(member);
-        return _takeover.Stage == TakeoverStage.Skipping ? await SkipRevisionsAsync(member) : member;
+        return member;
     }
 
     /// <summary>
@@ -79,25 +81,6 @@ internal sealed class Restart(
         }
 
         await member.Backend.ForceCommitAsync();
-    }
-
-    private async Task<BootstrappedMember> SkipRevisionsAsync(BootstrappedMember member)
-    {
-        long revision = member.Takeover.Revision;
-        using (BackendEntry local = member.Backend.BeginLocal())
-        {
-            RestorePlan.Raise(member.Backend, revision);
-            new RestoreRecord(revision).Write(member.Backend);
-            local.Complete();
-        }
-
-        await member.Backend.ForceCommitAsync();
-        var done = new TakeoverRecord(member.Takeover.Lost, TakeoverStage.Fenced);
-        done.Write(facts.Markers);
-        log.Warn(
-            "raised the revision and marked the history as compacted, because writes may have been lost",
-            [("revision", revision)]);
-        return member with { Takeover = done };
     }
 
     private BootstrappedMember Build(
@@ -124,7 +107,7 @@ internal sealed class Restart(
 
         // Everything in the database was committed, even if a crash lost the commit index that says so.
         ulong commit = Math.Max(state.Commit, backend.ConsistentIndex);
-        if (plan.Kind == StartKind.ForceNewCluster)
+        if (plan.Kind == StartKind.ForceNewCluster || IsUnstartedCopy(content))
         {
             commit = StandAlone(wal, content, state.Term);
         }
@@ -164,12 +147,9 @@ internal sealed class Restart(
             backend.SetAppliedPosition(long.MaxValue, 0);
             local.Complete();
         }
-        else if (facts.IsRestored && RestoreRecord.Read(backend) is null)
+        else if (facts.IsRestored)
         {
-            // Not every restore leaves a record, but members that are added later must learn of the restore too.
-            using BackendEntry local = backend.BeginLocal();
-            new RestoreRecord(0).Write(backend);
-            local.Complete();
+            RecordRestore(backend);
         }
 
         log.Info("restarting local member", [
@@ -202,6 +182,26 @@ internal sealed class Restart(
         };
     }
 
+    /// <summary>Not every restore leaves a record, but members that are added later must learn of it too.</summary>
+    private void RecordRestore(BackendStore backend)
+    {
+        bool isFirstStart = _start.Term == StoredBootstrap.Term && _entries.Length == 0;
+        bool excludesEtcd34 = facts.Database.Membership.ClusterVersion >= EtcdRelease.V35.Line;
+        RestoreRecord? stored = RestoreRecord.Read(backend);
+        RestoreRecord record = stored ?? default;
+        if (isFirstStart)
+        {
+            record = record with { HasEqualHashes = excludesEtcd34 };
+        }
+
+        if (record != stored)
+        {
+            using BackendEntry local = backend.BeginLocal();
+            record.Write(backend);
+            local.Complete();
+        }
+    }
+
     /// <summary>
     /// Makes this member the only one in the cluster. It keeps the entries after the known commit index too, because
     /// they may have been acknowledged and no other member is left to ask.
@@ -211,10 +211,7 @@ internal sealed class Restart(
     {
         if (!facts.Options.KeepsRevisions && MayLackWrites(content))
         {
-            // This comes first, because after a crash the removals would hide the need for it.
-            byte[] raise = RaiseEntry.Encode(RevisionClock.Read(world.Clock));
-            byte[] data = InternalRequestWriter.Encode(InternalRequestKind.LeaseCheckpoint, raise, id: 0);
-            Append(wal, [new Entry { Term = term, Index = LastIndex(content) + 1, Data = data }]);
+            AppendRaise(wal, content, term);
         }
 
         ulong commit = AppendRemovals(wal, content, term, lost: null);
@@ -222,13 +219,32 @@ internal sealed class Restart(
         return commit;
     }
 
-    /// <summary>Returns whether the others were a quorum, before or after the changes that may be undone.</summary>
+    /// <summary>Returns whether the data is a copy, or whether the others could commit without this member.</summary>
     private bool MayLackWrites(WalContent content)
     {
-        return AreQuorum(_entries) || AreQuorum([.. _entries.Where(entry => entry.Index <= content.State.Commit)]);
+        // The copies of etcd 3.4's tool give the member an ID that their log does not know.
+        bool isVoter = new LogConfiguration(_confState, _entries).Voters.Contains(content.Metadata.NodeId);
+
+        // The uncommitted changes of the membership may have been undone.
+        Entry[] committed = [.. _entries.Where(entry => entry.Index <= content.State.Commit)];
+        return !isVoter || IsUnstartedCopy(content) || AreQuorum(_entries) || AreQuorum(committed);
 
         bool AreQuorum(Entry[] entries) => new LogConfiguration(_confState, entries).Voters is var voters
             && voters.Count(id => id != content.Metadata.NodeId) >= ReconfigurationGuard.Quorum(voters.Count);
+    }
+
+    /// <summary>Returns whether <c>etcdutl backup</c> has made the data, and its member has not served yet.</summary>
+    private bool IsUnstartedCopy(WalContent content) =>
+        !facts.Options.KeepsRevisions
+        && facts.Database.Membership.Find(content.Metadata.NodeId)?.Name == StartFacts.NameInCopies
+        && new LogConfiguration(_confState, _entries) is { Voters.Count: <= 1, Learners.Count: 0 };
+
+    /// <summary>The raise precedes the removals, because after a crash those would hide the need for it.</summary>
+    private void AppendRaise(WriteAheadLog wal, WalContent content, ulong term)
+    {
+        byte[] raise = RaiseEntry.Encode(RevisionRaise.ReadClock(world.Clock, log));
+        byte[] data = InternalRequestWriter.Encode(InternalRequestKind.LeaseCheckpoint, raise, id: 0);
+        Append(wal, [new Entry { Term = term, Index = LastIndex(content) + 1, Data = data }]);
     }
 
     /// <summary>Commits the whole log and the removal of the lost members. It can be repeated after a crash.</summary>
@@ -240,12 +256,17 @@ internal sealed class Restart(
         term = hasLoss ? Math.Max(term, RevisionClock.ReadTerm(world.Clock)) : term;
         var state = new WalHardState(term, Vote: 0, content.State.Commit);
         wal.AppendState(state);
+        if (hasLoss)
+        {
+            AppendRaise(wal, content, term);
+        }
+
         state = state with { Commit = AppendRemovals(wal, content, term, _takeover.Lost) };
         wal.AppendState(state);
         wal.Flush(sync: true);
 
         // Entries that arrive from now on must not be committed in this way.
-        _takeover = _takeover with { Stage = hasLoss ? TakeoverStage.Snapshotting : TakeoverStage.Fenced };
+        _takeover = _takeover with { Stage = TakeoverStage.Fenced };
         _takeover.Write(facts.Markers);
         return state;
     }

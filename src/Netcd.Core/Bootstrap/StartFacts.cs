@@ -6,6 +6,9 @@ namespace Netcd.Core.Bootstrap;
 /// <summary>Everything that a start knows about the files. The defaults describe an empty directory.</summary>
 internal sealed record StartFacts(MemberOptions Options, Markers Markers)
 {
+    /// <summary>The name that <c>etcdutl backup</c> gives its member, until that publishes its own.</summary>
+    public const string NameInCopies = "etcdctl-v2-backup";
+
     /// <summary>The cluster according to the peers, once a plan has asked them.</summary>
     public FormedCluster? Cluster { get; init; }
 
@@ -39,6 +42,9 @@ internal sealed record StartFacts(MemberOptions Options, Markers Markers)
 
     /// <summary>Why a member without a WAL must not bootstrap, according to <see cref="NearbyData"/>.</summary>
     public string? MisplacedData { get; init; }
+
+    /// <inheritdoc cref="UnfinishedRestore.Exists"/>
+    public bool HasUnfinishedRestore { get; init; }
 
     public bool MayRepair => Options.RepairsDatabase && !Options.ForceNewCluster;
 

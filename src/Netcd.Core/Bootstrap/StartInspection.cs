@@ -42,6 +42,7 @@ internal sealed class StartInspection(MemberOptions options, IDisk disk, TimePro
             HasReplacement = repair is { Step: RepairStep.Install } && HasReceived(repair.Number),
             HasLegacyKeys = new LegacyDirectory(disk, directory, log).Exists,
             NewestSnapshotName = _snapshots.NewestIndex(),
+            HasUnfinishedRestore = new UnfinishedRestore(disk, directory).Exists,
             MisplacedData = hasWal ? null : NearbyData.FindRefusal(disk, directory, IsUnused),
         };
         if (facts.HasReplacement)

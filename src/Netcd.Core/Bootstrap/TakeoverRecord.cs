@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using Netcd.Core.State.Membership;
 
 namespace Netcd.Core.Bootstrap;
@@ -10,8 +9,7 @@ namespace Netcd.Core.Bootstrap;
 /// </summary>
 /// <param name="Lost">The members that this one ignores permanently, from all takeovers so far.</param>
 /// <param name="Stage">What remains to be done.</param>
-/// <param name="Revision">The revision at which <see cref="TakeoverStage.Skipping"/> continues.</param>
-internal sealed record TakeoverRecord(ImmutableSortedSet<ulong> Lost, TakeoverStage Stage, long Revision = 0)
+internal sealed record TakeoverRecord(ImmutableSortedSet<ulong> Lost, TakeoverStage Stage)
 {
     /// <summary>The record of a member that has never taken part in a takeover.</summary>
     public static readonly TakeoverRecord None = new([], TakeoverStage.Fenced);
@@ -24,13 +22,21 @@ internal sealed record TakeoverRecord(ImmutableSortedSet<ulong> Lost, TakeoverSt
     {
         [] => None,
         [var ids, var name, var number] when MemberIds.TryParseAll(ids, out ImmutableSortedSet<ulong> lost)
-            && Enum.TryParse(name, out TakeoverStage stage) && stage.ToString() == name
-            && long.TryParse(number, CultureInfo.InvariantCulture, out long revision) => new(lost, stage, revision),
+            && ParseStage(name) is { } stage && number.All(char.IsAsciiDigit) => new(lost, stage),
         _ => null,
     };
 
     /// <summary>Stores the record durably. One without lost members deletes the marker.</summary>
-    public void Write(Markers markers) => markers.Write(
-        Marker.Takeover,
-        Lost.IsEmpty ? [] : [MemberIds.ToList(Lost), $"{Stage}", Revision.ToString(CultureInfo.InvariantCulture)]);
+    /// <remarks>The third line is unused, but earlier releases require it.</remarks>
+    public void Write(Markers markers) =>
+        markers.Write(Marker.Takeover, Lost.IsEmpty ? [] : [MemberIds.ToList(Lost), $"{Stage}", "0"]);
+
+    /// <remarks>
+    /// Up to netcd 0.10, a winner went through two more stages to raise the revision. It heard no other member in
+    /// those, so it can repeat the step that it has won.
+    /// </remarks>
+    private static TakeoverStage? ParseStage(string name) =>
+        name is "Snapshotting" or "Skipping" ? TakeoverStage.WonWithLoss
+        : Enum.TryParse(name, out TakeoverStage stage) && stage.ToString() == name ? stage
+        : null;
 }

@@ -38,7 +38,7 @@ internal sealed class AgreementParts
         Exchange = new FingerprintExchange(files.Membership, shared.Fingerprints, calls, timeout)
         {
             IsSettled = () => applied.Value >= files.CommitIndex && state is { HasDatabase: true, Rules.Votes: true }
-                && fence is { IsPending: false, IsIsolated: false },
+                && !fence.IsPending,
             BootstrapId = () => bootstrap.Id,
             AccessParts = () => auth.DigestParts,
             IsConfirmed = () => Outcome.Verdict is { IsConfirmed: true, Refuses: false },

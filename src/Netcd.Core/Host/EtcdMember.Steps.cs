@@ -172,14 +172,14 @@ internal sealed partial class EtcdMember
         var (options, world, files, _, calls, _, log) = _environment;
         _bootstrap = new BootstrapGuard(_environment, _applyLoop, Raft, AppliedIndex);
         _lostData = new LostDataCheck(_environment, Raft, AppliedIndex, _bootstrap);
-        _takeover = new Takeover(_environment, AppliedIndex, _snapshots, Store) { HasLeader = () => Members.HasLeader };
+        _takeover = new Takeover(_environment, AppliedIndex) { HasLeader = () => Members.HasLeader };
         _agreement = new AgreementParts(
             _environment, shared, AppliedIndex, _auth, _bootstrap, _takeover.Fence, Releases,
             cause => _integrity.SecureAsync(cause));
         Announcer = new MemberAnnouncer(options, Membership, Proposer, world.Clock, log)
         {
             Form = new AnnouncementForm(Membership, Releases, AppliedIndex, files.CommitIndex, world.Clock),
-            Permission = _takeover.Fence.IsIsolated ? new TaskCompletionSource().Task : _lostData.Passed,
+            Permission = _lostData.Passed,
             Restore = new RestoreCompletion(_environment, Raft, Proposer, Releases, Store),
             Compare = _agreement.Check.WaitForFirstAsync,
             State = State,
@@ -214,7 +214,10 @@ internal sealed partial class EtcdMember
     {
         var (options, world, _, peers, calls, _, log) = _environment;
         var levels = new SpaceLevels(Quota.LimitBytes, options.MaxRequestBytes);
-        var alarm = new SpaceAlarmTracker(_environment, Store, Alarms, _spaceAlarm, Raft, levels);
+        var alarm = new SpaceAlarmTracker(_environment, Store, Alarms, _spaceAlarm, Raft, levels)
+        {
+            IsRestored = () => _auth.View.IsRestored,
+        };
         var compactor = new EarlyCompactor(_environment, Store, alarm, Proposer, levels)
         {
             Meter = new HistoryMeter(Store, () => Lessor.Count, world),
@@ -240,6 +243,7 @@ internal sealed partial class EtcdMember
             Members = Members,
             Leases = Leases,
             BackupPosition = _watchHub.BackupPosition,
+            HasData = () => Store.LiveKeys > 0 || _auth.View.HasUsers || files.V2.View.HoldsKeys,
             Outgoing = _outgoing,
             SelfRemoval = new LostMemberReturn(_environment, _selfRemoval) { CommitIndex = () => Raft.CommitIndex },
             Takeover = _takeover,

@@ -76,14 +76,19 @@ internal sealed class MemberBootstrap(
         LostDataVerdict? known = facts.Log is { } empty
             ? new(empty.Owner, HasActed: false, earlier?.PeerUrls ?? [])
             : facts.LostData ?? earlier;
-        FormedCluster? rejoined = options.AutoJoin ? await _peers.AutoJoinAsync(known, cancellation)
-            : options.AutoRejoin ? await _peers.RejoinAsync(known, cancellation)
-            : null;
+        var wait = new OtherClusterWait(options, facts.Markers, calls, world.Disk, world.Clock, log);
         try
         {
-            FormedCluster cluster = rejoined ?? await _peers.FormAsync(cancellation);
-            NewClusterCheck check = new(options, cluster, calls, world.Clock, log, cancellation) { Backups = backups };
-            await (cluster.Remotes.IsEmpty ? StartGuards.RunAsync(check) : Task.CompletedTask);
+            FormedCluster cluster;
+            do
+            {
+                FormedCluster? rejoined = options.AutoJoin ? await _peers.AutoJoinAsync(known, cancellation)
+                    : options.AutoRejoin ? await _peers.RejoinAsync(known, cancellation)
+                    : null;
+                cluster = rejoined ?? await _peers.FormAsync(cancellation);
+            }
+            while (cluster.Remotes.IsEmpty && !await MayBootstrapAsync(facts, cluster, wait, cancellation));
+
             return cluster;
         }
         finally
@@ -91,6 +96,30 @@ internal sealed class MemberBootstrap(
             // A discovery service responds on a socket thread.
             await DiskWait.LeaveServingThread();
         }
+    }
+
+    /// <summary>Runs the guards of a new cluster.</summary>
+    /// <returns>False after a wait, which makes everything that the peers have said outdated.</returns>
+    private async Task<bool> MayBootstrapAsync(
+        StartFacts facts, FormedCluster cluster, OtherClusterWait wait, CancellationToken cancellation)
+    {
+        NewClusterCheck check = new(options, cluster, calls, world.Clock, log, cancellation) { Backups = backups };
+
+        // Members that a discovery service has brought together are all new. With --auto-join, a bootstrap needs every
+        // listed peer anyway.
+        bool asksPeers = options is { Discovery: null, AutoJoin: false } && !facts.HasLegacyKeys;
+
+        // Both run together, so that a silent peer delays the bootstrap only once.
+        Task<bool> mustWait = asksPeers ? wait.FindAsync(cluster, cancellation) : Task.FromResult(false);
+        await Task.WhenAll(StartGuards.RunAsync(check), mustWait);
+        if (!await mustWait)
+        {
+            return true;
+        }
+
+        StartGuards.Report("other-cluster", log);
+        await wait.WaitAsync(cluster, cancellation);
+        return false;
     }
 
     /// <returns>The member, or null if the plan leads to a new inspection.</returns>

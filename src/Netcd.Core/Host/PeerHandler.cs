@@ -45,6 +45,9 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
     /// <summary>Provides <see cref="PeerMembers.BackupPosition"/>.</summary>
     public required Func<long?> BackupPosition { get; init; }
 
+    /// <summary>Returns whether the member has keys or users.</summary>
+    public required Func<bool> HasData { get; init; }
+
     /// <summary>Is told how the sending of snapshots ended.</summary>
     public required SnapshotSender Outgoing { get; init; }
 
@@ -108,6 +111,7 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
         {
             BackupPosition = BackupPosition(),
             HasCommitted = Bootstrap.HasCommitted,
+            HasData = Repair is not null || HasData(),
             Standing = standing,
             Started = [.. raft.Starts.Ids.Where(id => view.Find(id) is { ClientUrls.IsEmpty: true })],
             Takeover = takeover,

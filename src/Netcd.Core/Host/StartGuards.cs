@@ -24,6 +24,8 @@ internal static class StartGuards
             "a crash leaves the WAL behind") { Files = static c => c.RemovedWithWalDirectory() },
         new("damaged-markers", "a marker file cannot be read",
             "the member forgets a takeover or a loss") { Files = static c => c.DamagedMarkers() },
+        new("unfinished-restore", "a restore has begun in the data directory, and has not finished",
+            "an empty cluster serves in place of that data") { Files = static c => c.UnfinishedRestore() },
         new("database-without-wal", "a database or a snapshot exists, but no WAL",
             "the database skips new writes") { Files = static c => c.DatabaseWithoutWal() },
         new("lost-id", "the cluster knew this ID before the member had this data",
@@ -63,6 +65,10 @@ internal static class StartGuards
         new("earlier-backup", "the backup location has keys",
             "an empty cluster replaces a lost volume") { NewCluster = static c => c.EarlierBackupAsync() },
 
+        // OtherClusterWait delays the bootstrap instead of refusing it.
+        new("other-cluster", "a listed peer has keys or users under another cluster ID",
+            "an empty cluster serves beside that peer"),
+
         // ClusterFormation applies these while it joins a running cluster.
         new("join-member-list", "no peer lists the members that the flags name", "the member joins under a wrong ID"),
         new("join-has-run", "a peer knows this member as one that has run", ForgetfulVoter),
@@ -87,6 +93,9 @@ internal static class StartGuards
         new("rival-restore", "a member that was restored alone finds another cluster among its peers",
             "separate clusters serve the same clients")
             { BeforeClients = static (m, c) => FindRivalAsync(m.Environment, c) },
+        new("root-password", "a new cluster has no root password, or an existing open one is given one",
+            "any client has all permissions, or all clients are locked out")
+            { BeforeClients = static (m, _) => Task.FromResult(RootPasswordCheck.FindRefusal(m)) },
     ];
 
     /// <summary>Runs the guards of the files, and chooses the plan. It is a pure function.</summary>

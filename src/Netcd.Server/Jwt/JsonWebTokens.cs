@@ -22,6 +22,9 @@ internal sealed class JsonWebTokens(JwtOptions options, TimeProvider clock, ILog
     /// <summary>Ties a token to the password of its login. etcd ignores this claim.</summary>
     private const string PasswordClaim = "netcd_password";
 
+    /// <summary>The revision of the last raise before the login, or 0. etcd ignores this claim.</summary>
+    private const string RaiseClaim = "netcd_raise";
+
     private readonly ConcurrentDictionary<string, Claims> _checked = new(StringComparer.Ordinal);
 
     public JwtKey Key => options.Key;
@@ -44,6 +47,7 @@ internal sealed class JsonWebTokens(JwtOptions options, TimeProvider clock, ILog
         string content = $"{Part(json => json.WriteString("alg", options.Key.Algorithm), static json => json.WriteString("typ", "JWT"))}.{Part(
             json => json.WriteNumber("exp", (clock.GetUtcNow() + options.Ttl).ToUnixTimeSeconds()),
             json => json.WriteString(PasswordClaim, DigestOf(view.Find(user))),
+            json => json.WriteNumber(RaiseClaim, RaiseOf(view)),
             json => json.WriteNumber("revision", view.Revision),
             json => json.WriteString("username", user))}";
         token = $"{content}.{Base64Url.EncodeToString(options.Key.Sign(Encoding.ASCII.GetBytes(content)))}";
@@ -96,13 +100,27 @@ internal sealed class JsonWebTokens(JwtOptions options, TimeProvider clock, ILog
     /// <summary>Returns whether the user was deleted or got another password after the login.</summary>
     /// <remarks>
     /// The revision decides where it can, because members that have run etcd 3.4 store different hashes of the same
-    /// password. The digest decides for a token from before this member's start. After a restore, only the digest
-    /// counts, because revisions are used again, and all members have their hashes from one database.
+    /// password. The digest decides for a token from before this member's start. A restore uses auth revisions again,
+    /// so only the digest counts for a token from before a raise. A restore that keeps the revision leaves no such
+    /// sign, so after it the digest counts for all tokens, provided that the members are known to have equal hashes.
     /// </remarks>
-    private static bool IsWithdrawn(Claims claims, AuthView view) =>
-        claims.Password is { } digest && (view.IsRestored || claims.Revision < view.Revision)
-        && (view.Find(claims.Username) is not { } user
-            || ((view.IsRestored || claims.Revision < user.PasswordRevision) && digest != claims.DigestFor(user)));
+    private static bool IsWithdrawn(Claims claims, AuthView view)
+    {
+        bool ignoresRevision = claims.Raise != RaiseOf(view) || view.Restore is { HasEqualHashes: true };
+        if (claims.Password is not { } digest || (!ignoresRevision && claims.Revision >= view.Revision))
+        {
+            return false;
+        }
+
+        if (view.Find(claims.Username) is not { } user)
+        {
+            return true;
+        }
+
+        return (ignoresRevision || claims.Revision < user.PasswordRevision) && digest != claims.DigestFor(user);
+    }
+
+    private static long RaiseOf(AuthView view) => view.Restore?.Revision ?? 0;
 
     // The hash contains a secret salt, so its digest does not help to guess the password.
     private static string? DigestOf(AuthUser? user) =>
@@ -174,6 +192,8 @@ internal sealed class JsonWebTokens(JwtOptions options, TimeProvider clock, ILog
     {
         private volatile Tuple<AuthUser, string?>? _digest;
 
+        public long Raise { get; private init; }
+
         public static string? Read(JsonElement body, out Claims? claims)
         {
             claims = null;
@@ -194,7 +214,10 @@ internal sealed class JsonWebTokens(JwtOptions options, TimeProvider clock, ILog
             }
 
             string? password = body.TryGetProperty(PasswordClaim, out JsonElement digest) ? digest.GetString() : null;
-            claims = new Claims(username.GetString()!, (ulong)revision, password, notBefore, expires);
+            claims = new Claims(username.GetString()!, (ulong)revision, password, notBefore, expires)
+            {
+                Raise = body.TryGetProperty(RaiseClaim, out JsonElement raise) ? raise.GetInt64() : 0,
+            };
             return null;
         }
 

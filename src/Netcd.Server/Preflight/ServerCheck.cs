@@ -2,6 +2,7 @@ using Netcd.Backup.Catalog;
 using Netcd.Backup.Format;
 using Netcd.Backup.Stores;
 using Netcd.Core.Bootstrap;
+using Netcd.Core.Host;
 using Netcd.Core.Host.Offline;
 using Netcd.Rpc;
 using Netcd.Server.Classic.Standby;
@@ -120,7 +121,7 @@ internal sealed class ServerCheck(EtcdOptions options, IDisk disk, TimeProvider 
         bool isNew = preview.Plan.Kind is StartKind.Bootstrap or StartKind.DiscardUnused
             || (preview.Facts.Markers.Has(Marker.RootPending) && !preview.Facts.Database.HoldsKeys);
         bool? isEnabled = preview.FindAuthentication() ?? (isNew ? false : null);
-        string? refusal = RootAccount.RefusalOfOpenCluster(options.Auth, isNew);
+        string? refusal = RootPasswordCheck.RefusalOfOpenCluster(preview.Facts.Options.RootPassword, isNew);
         AddIf(isEnabled == false && refusal is not null, FindingKind.Error, refusal);
         AddIf(
             isEnabled is null && refusal is not null, FindingKind.Unchecked,

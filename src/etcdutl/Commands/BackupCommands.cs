@@ -56,7 +56,7 @@ internal static class BackupCommands
         Description =
             $"""
             Restores the newest state unless you give --at or --revision. {ArchiveFlags.LocationHelp}
-            It raises the revision and marks the history as compacted, unless you give --bump-revision.
+            It raises the revision and marks the history as compacted, unless you give --bump-revision=0.
 
             Examples:
               etcdutl restore /backup/etcd --at "10 minutes ago" --data-dir restored
@@ -179,10 +179,7 @@ internal static class BackupCommands
             {
                 var replay = new ChainReplay(archive, disk, progress.Invoke) { World = new ToolWorld(disk) };
                 reached = moment.WriteTo(path, replay);
-                return new RestoreFacts($"{chain.Timeline.Folder}/{reached.Revision}/{reached.Time.UtcTicks}")
-                {
-                    UsedRevision = catalog.NewestRevision,
-                };
+                return new RestoreFacts { UsedRevision = catalog.NewestRevision };
             }).Warnings;
             return $"Restored revision {reached.Revision} of {BackupTime.Show(reached.Time)} from timeline {chain.Timeline.Name} into {restore.DataDirectory}";
         }));

@@ -22,7 +22,7 @@ internal static class RecoverCommand
             """
             Stop the members first. Their directories are not modified.
             Without --data-dir, the command only compares the directories and reports which writes may be lost.
-            If any may be, it raises the revision and marks the history as compacted, unless you give --bump-revision.
+            It raises the revision and marks the history as compacted, unless you give --bump-revision=0.
             If the remaining members can still run, `etcd --take-over-from` recovers in place and keeps the cluster ID.
 
             Examples:

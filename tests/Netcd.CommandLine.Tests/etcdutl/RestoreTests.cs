@@ -30,15 +30,17 @@ public sealed class RestoreTests : IDisposable
         string raised = await RestoreAsync("a", 3);
 
         Assert.Contains("revision 1000000003, compacted at 1000000003", raised);
-        Assert.NotEqual(raised.Split(',')[0], (await RestoreAsync("b", 3, "--bump-revision=0")).Split(',')[0]);
+        Assert.Contains("revision 3,", await RestoreAsync("b", 3, "--bump-revision=0"));
     }
 
     [Fact]
-    public async Task Only_members_with_the_same_data_are_of_one_cluster()
+    public async Task Only_the_flags_decide_the_IDs()
     {
-        string[] ids = [.. new[] { await RestoreAsync("a", 3), await RestoreAsync("b", 3), await RestoreAsync("c", 4) }.Select(static report => report.Split(',')[0])];
-        Assert.Equal(ids[0], ids[1]);
-        Assert.NotEqual(ids[0], ids[2]);
+        static string IdsIn(string report) => report.Split(',')[0];
+        string ids = IdsIn(await RestoreAsync("a", 3));
+
+        Assert.Equal(ids, IdsIn(await RestoreAsync("b", 4, "--bump-revision=0")));
+        Assert.NotEqual(ids, IdsIn(await RestoreAsync("c", 3, "--initial-cluster-token=other")));
         Assert.Contains("belong to different clusters", await UtlRun.FailureOfAsync(1, "recover", _folder + "/a", _folder + "/c"));
     }
 

@@ -20,13 +20,23 @@ public sealed class RestoreWarningTests : IDisposable
     [Theory]
     [InlineData(false, "--revision=3")]
     [InlineData(true, "--revision=3", "--bump-revision=0")]
-    [InlineData(true, "--revision=3", "--bump-revision=1", "--mark-compacted")]
+    [InlineData(false, "--revision=3", "--bump-revision=1", "--mark-compacted")]
     [InlineData(false, "--revision=3", "--bump-revision=1000000002", "--mark-compacted")]
     [InlineData(false)]
     public async Task A_restore_that_takes_revisions_back_says_so(bool warns, params string[] flags)
     {
         UtlRun run = await RunAsync(["restore", "--data-dir", _folder + "/new", .. flags]);
         Assert.Equal((0, warns), (run.ExitCode, run.Error.Contains("again without --bump-revision")));
+    }
+
+    [Theory]
+    [InlineData(false, "1000000000")]
+    [InlineData(true, "99000000000000")]
+    public async Task A_bump_that_outruns_the_clock_says_so(bool warns, string bump)
+    {
+        UtlRun run = await RunAsync(
+            "restore", "--data-dir", _folder + "/new", "--bump-revision", bump, "--mark-compacted");
+        Assert.Equal((0, warns), (run.ExitCode, run.Error.Contains("ahead of the one that the clock gives")));
     }
 
     [Fact]

@@ -62,7 +62,7 @@ public sealed class MarkersTests
         Read().Settle();
 
         Assert.Equal(["forced", "lost-data", "markers", "wal"], _disk.List(Member));
-        Assert.Equal(1_000_000_007, TakeoverRecord.Parse(Read()[Marker.Takeover])!.Revision);
+        Assert.Equal(TakeoverStage.WonWithLoss, TakeoverRecord.Parse(Read()[Marker.Takeover])!.Stage);
         Assert.Equal(new("page 3 is damaged", RepairStep.Install, 41), RepairRecord.Parse(Read()[Marker.Repair]));
     }
 

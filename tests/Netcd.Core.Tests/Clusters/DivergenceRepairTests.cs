@@ -24,7 +24,9 @@ public sealed class DivergenceRepairTests
         _cluster.Network.SendsDigests = true;
         Put("right");
         Pass(10);
-        _wrong = _cluster.Members.First(member => member != _cluster.Leader);
+
+        // Some steps propose at the first member, which must therefore keep running.
+        _wrong = _cluster.Members.Last(member => member != _cluster.Leader);
     }
 
     private MemberStatus? Status => _wrong.Member?.State.Status;

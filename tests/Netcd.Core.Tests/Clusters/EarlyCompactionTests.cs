@@ -238,10 +238,12 @@ public sealed class EarlyCompactionTests
         new Netcd.Core.Host.Offline.SnapshotRestore(restore, member.Disk, member.Clock, member.Log).Run();
         member.Options = member.Options with { DataDirectory = "/new" };
         _cluster.Start();
+        long compacted = Leader.Store.CompactedRevision;
 
         Assert.False(Write(300));
 
-        Assert.Equal(100, Leader.Store.CompactedRevision);
+        Assert.InRange(compacted, 100, long.MaxValue);
+        Assert.Equal(compacted, Leader.Store.CompactedRevision);
         Assert.True(member.Log.Has("--auto-compaction-retention"));
     }
 

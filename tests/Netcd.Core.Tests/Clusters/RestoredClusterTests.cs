@@ -2,6 +2,9 @@ using Netcd.Core.Host.Offline;
 using Netcd.Core.Replication.Consensus;
 using Netcd.Core.State.Mvcc;
 using Netcd.Core.Tests.Releases;
+using Netcd.Protocol.Codec;
+using Netcd.Protocol.Errors;
+using Netcd.Protocol.Rpc;
 using Netcd.Storage.Disk.Memory;
 using Netcd.Telemetry.Logging;
 
@@ -56,22 +59,121 @@ public sealed class RestoredClusterTests
         _cluster.Start();
 
         Assert.InRange(Write().Revision - seen, RevisionClock.Step - 10, RevisionClock.Step + 10);
+        Assert.Contains(_cluster.Members, static member => member.Log.Has("date is implausible"));
     }
 
-    [Theory]
-    [InlineData(0UL)]
-    [InlineData(1000UL)]
-    public void An_explicit_bump_is_exact_and_the_term_still_grows(ulong bump)
+    [Fact]
+    public void Without_a_bump_the_revision_is_kept_and_the_term_still_grows()
     {
         Start(3);
         ulong seen = Write().Term;
 
-        Restore(bump);
+        Restore(bump: 0);
         _cluster.Start();
 
         (long revision, ulong term) = Write();
-        Assert.Equal(3 + (long)bump, revision);
+        Assert.Equal(3, revision);
         Assert.True(term > seen);
+    }
+
+    [Theory]
+    [InlineData(1000L)]
+    [InlineData(RevisionClock.Step)]
+    [InlineData(50 * RevisionClock.First)]
+    public void An_explicit_bump_is_a_minimum_that_also_passes_earlier_raises(long bump)
+    {
+        Start(3);
+        Restore();
+        _cluster.Start();
+        long seen = Write().Revision;
+
+        Restore((ulong)bump);
+        _cluster.Start();
+
+        Assert.InRange(Write().Revision, Math.Max(seen, 2 + bump) + 1, long.MaxValue);
+    }
+
+    [Fact]
+    public void A_restored_cluster_has_the_IDs_that_its_flags_give()
+    {
+        Start(3);
+        (ulong, ulong) before = (First.Member!.ClusterId, First.Id);
+
+        Restore();
+        _cluster.Start();
+
+        Assert.Equal(before, (First.Member!.ClusterId, First.Id));
+    }
+
+    [Fact]
+    public void The_raised_revision_has_a_record_and_can_be_compacted()
+    {
+        Start(3);
+        Restore();
+        _cluster.Start().Agree();
+        long raised = First.Member!.Store.CurrentRevision;
+
+        Assert.Equal(raised, SnapshotStatus.Read(Save(), ClusterSteps.DatabasePath, NullLog.Instance).Revision);
+        _cluster.Restart(Last);
+        Assert.Single(_cluster.Members.Select(static member => member.Member!.Store.HashKv(0)).Distinct());
+        var compaction = new CompactionRequest { Revision = raised };
+        Assert.Equal(EtcdError.None, _cluster.ProposeUnchecked(InternalRequestKind.Compaction, compaction));
+        Assert.Equal(raised + 1, Write().Revision);
+    }
+
+    [Fact]
+    public void A_raise_that_the_previous_release_has_logged_keeps_its_effect()
+    {
+        // Field 1001 holds the revision plus one.
+        byte[] checkpoint = [0xc8, 0x3e, 101];
+        Start(3);
+
+        _cluster.Do(async () => await First.Member!.Proposer.ProposeAsync(
+            InternalRequestKind.LeaseCheckpoint, checkpoint));
+
+        Assert.Equal((100, 100), (First.Member!.Store.CurrentRevision, First.Member.Store.CompactedRevision));
+        Assert.Equal(2, SnapshotStatus.Read(Save(), ClusterSteps.DatabasePath, NullLog.Instance).Revision);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_copy_of_etcdutl_backup_is_raised_once(bool isForced)
+    {
+        Start(1);
+        long seen = Write().Revision;
+        First.Stop();
+        First.Disk = _saved;
+        var backup = new BackupOptions { DataDirectory = "/data", BackupDirectory = "/copy", WithV3 = true };
+        new DataDirectoryBackup(backup, First.Disk, _cluster.Clock, NullLog.Instance).Run();
+
+        _cluster.Restart(First, First.Options with { DataDirectory = "/copy", ForceNewCluster = isForced });
+        long raised = Write().Revision;
+        _cluster.Restart(First);
+
+        Assert.InRange(raised, seen + RevisionClock.Step, long.MaxValue);
+        Assert.Equal(raised + 1, Write().Revision);
+    }
+
+    [Fact]
+    public void The_space_alarm_of_a_member_from_before_the_restore_is_cleared()
+    {
+        Start(1);
+        var alarm = new AlarmRequest
+        {
+            Action = AlarmRequest.Types.AlarmAction.Activate,
+            Alarm = AlarmType.Nospace,
+            MemberID = 7,
+        };
+        _cluster.ProposeUnchecked(InternalRequestKind.Alarm, alarm);
+        _cluster.RunFor(TimeSpan.FromSeconds(30));
+        Assert.True(First.Member!.Alarms.AnyActive);
+        _saved = Save();
+
+        Restore();
+        _cluster.Start().RunFor(TimeSpan.FromSeconds(30));
+
+        Assert.False(First.Member!.Alarms.AnyActive);
     }
 
     [Fact]

@@ -269,7 +269,7 @@ public sealed class TakeoverTests
         member.Options = member.Options with { DataDirectory = "/new" };
         member.Start();
         _cluster.Run(() => member.IsAnnounced);
-        Assert.Equal(raised + 100, member.Member.Store.CurrentRevision);
+        Assert.InRange(member.Member.Store.CurrentRevision, raised + 100, long.MaxValue);
     }
 
     [Fact]

@@ -37,6 +37,9 @@ internal sealed class TestNetwork(SimSchedule schedule)
     /// <summary>The URLs of members that say, as etcd does, that they cannot apply a raise of the revision.</summary>
     public HashSet<string> WithoutRaises { get; } = [];
 
+    /// <summary>The URLs of members that, like etcd, do not say whether they have keys or users.</summary>
+    public HashSet<string> WithoutDataReport { get; } = [];
+
     public void Attach(string url, TestTransport transport) => _byUrl[url] = transport;
 
     public void Detach(string url) => _byUrl.Remove(url);

@@ -93,7 +93,10 @@ internal sealed class TestTransport(string url, TestNetwork network, SimWorld wo
     public void Stop() => network.Detach(url);
 
     public Task<PeerResult<PeerMembers>> GetMembersAsync(string to, TimeSpan timeout, CancellationToken cancellation) =>
-        AskAsync(to, handler => new ValueTask<PeerResult<PeerMembers>>(PeerResult<PeerMembers>.Of(handler.ListMembers())));
+        AskAsync(to, handler => new ValueTask<PeerResult<PeerMembers>>(PeerResult<PeerMembers>.Of(
+            network.WithoutDataReport.Contains(to)
+                ? handler.ListMembers() with { HasData = null }
+                : handler.ListMembers())));
 
     public Task<PeerResult<PeerVersions>> GetVersionsAsync(string to, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(to, handler => new ValueTask<PeerResult<PeerVersions>>(PeerResult<PeerVersions>.Of(network.OtherReleases.GetValueOrDefault(to) ?? handler.Versions)));

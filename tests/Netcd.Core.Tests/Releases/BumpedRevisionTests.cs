@@ -22,6 +22,8 @@ public sealed class BumpedRevisionTests
             _cluster.Do(() => First.PutAsync($"{key}", "b"));
         }
 
+        // Beside etcd, the bump is the whole raise.
+        _cluster.Network.WithoutRaises.UnionWith([First.Url, Second.Url]);
         _cluster.Restore(bump: 1000);
         _cluster.Settle().RunFor(Pause);
     }

@@ -82,7 +82,7 @@ internal static class ClusterSteps
             {
                 using IDiskFile copy = member.Disk.Open(path, OpenMode.CreateNew);
                 source.CopyTo(copy);
-                return new("restored");
+                return new();
             }
         }
     }

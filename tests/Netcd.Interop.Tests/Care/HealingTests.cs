@@ -76,13 +76,12 @@ public sealed class HealingTests
         CommandResult recovered = OwnUtl.Run("recover", behind, best, "--data-dir", folder["new"]);
         Assert.True(recovered.ExitCode == 0, recovered.StderrText);
         Assert.Contains($"The most up-to-date directory is {best}.\nThese members have every", recovered.StdoutText);
-        Assert.DoesNotContain("--bump-revision", recovered.StderrText);
 
-        // This is the advice for directories that only look complete.
-        Assert.Contains("`etcdutl snapshot restore DIR/member/snap/db --skip-hash-check`", recovered.StderrText);
-        string[] restore = ["snapshot", "restore", $"{best}/member/snap/db", "--skip-hash-check"];
-        Assert.Equal(0, OwnUtl.Run([.. restore, "--data-dir", folder["raised"]]).ExitCode);
-        Assert.Contains("compacted at 1000000", OwnUtl.Run("verify", "--data-dir", folder["raised"]).StdoutText);
+        // Directories that look complete may be old copies.
+        Assert.Contains("compacted at 1000000", OwnUtl.Run("verify", "--data-dir", folder["new"]).StdoutText);
+        string[] keep = ["recover", behind, best, "--bump-revision=0"];
+        Assert.Equal(0, OwnUtl.Run([.. keep, "--data-dir", folder["kept"]]).ExitCode);
+        Assert.Contains("revision 101,", OwnUtl.Run("verify", "--data-dir", folder["kept"]).StdoutText);
         Assert.Equal(untouched, DirectoryDigest.Of(best));
 
         await using EtcdProcess server = await EtcdProcess.StartAsync(Subject.Named(kind).Etcd, new EtcdOptions { DataDirectory = folder["new"] });

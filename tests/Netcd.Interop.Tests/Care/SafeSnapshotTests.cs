@@ -85,8 +85,8 @@ public sealed class SafeSnapshotTests : IDisposable
 
         Assert.Equal(1_000_000_002, RevisionOf(_files["default/member/snap/db"]));
         Assert.Equal(2, RevisionOf(_files["kept/member/snap/db"]));
-        Assert.NotEqual(kept, byDefault);
-        Assert.NotEqual(kept, Restore(_files["db"], "other", "--bump-revision=5", "--mark-compacted"));
+        Assert.Equal(kept, byDefault);
+        Assert.Equal(kept, Restore(_files["db"], "other", "--bump-revision=5", "--mark-compacted"));
     }
 
     private static CommandResult Ctl(EtcdProcess server, params string[] words) =>

@@ -29,8 +29,10 @@ public sealed class RestoreTableTests : IAsyncLifetime
     public static IEnumerable<object[]> Rows =>
         from way in Enum.GetValues<RestoreWay>()
         from token in (string[])["none", "simple", "jwt"]
-        where IsSoak || (way, token) is (RestoreWay.Snapshot, "simple") or (RestoreWay.Force, "jwt")
-        select new object[] { way, token };
+        from bumps in (bool[])[false, true]
+        where !bumps || (way is not (RestoreWay.Force or RestoreWay.Takeover) && token != "jwt")
+        where IsSoak || (way, token, bumps) is (RestoreWay.Snapshot, "simple", true) or (RestoreWay.Force, "jwt", false)
+        select new object[] { way, token, bumps };
 
     public Task InitializeAsync() => File.WriteAllTextAsync(_folder["jwt.key"], new string('k', 64));
 
@@ -46,7 +48,7 @@ public sealed class RestoreTableTests : IAsyncLifetime
 
     [ExtendedTheory]
     [MemberData(nameof(Rows))]
-    public async Task Running_clients_carry_on_after_two_restores(RestoreWay way, string token)
+    public async Task Running_clients_carry_on_after_two_restores(RestoreWay way, string token, bool bumpsSecond)
     {
         string tokens = token == "jwt" ? $"jwt,sign-method=HS256,priv-key={_folder["jwt.key"]}" : "simple";
         string[] flags = ["--bcrypt-cost=4", "--strict-reconfig-check=false", $"--auth-token={tokens}"];
@@ -59,8 +61,9 @@ public sealed class RestoreTableTests : IAsyncLifetime
         {
             await StartClientsAsync(cluster, password);
             CancellationToken lost = _application.Lock.Lost;
-            await RestoreAsync(restored, """{"state": "undone"}""");
-            await RestoreAsync(restored, """{"state": "undone again"}""");
+            await RestoreAsync(restored, """{"state": "undone"}""", []);
+            string[] bump = bumpsSecond ? ["--bump-revision=1000000000", "--mark-compacted"] : [];
+            await RestoreAsync(restored, """{"state": "undone again"}""", bump);
 
             Assert.Equal((false, 1), (lost.IsCancellationRequested, _application.MostLeaders));
             Assert.DoesNotContain(_log.All, static operation => operation.Name == "go/waiter");
@@ -72,7 +75,7 @@ public sealed class RestoreTableTests : IAsyncLifetime
     private static Task UntilAsync(string what, Func<bool> holds) =>
         Poll.UntilAsync(what, Limit, () => Task.FromResult(holds()));
 
-    private async Task RestoreAsync(RestoredCluster cluster, string undone)
+    private async Task RestoreAsync(RestoredCluster cluster, string undone, string[] flags)
     {
         await using IEtcdSession session = await _etcd.OpenSessionAsync(TimeSpan.FromSeconds(15));
         await using (await session.LockAsync("released"))
@@ -84,7 +87,7 @@ public sealed class RestoreTableTests : IAsyncLifetime
         await ExpectAsync(undone);
         ResponseHeader before = (await _etcd.Kv.GetAsync("app/State")).Header;
 
-        await cluster.RestoreAsync();
+        await cluster.RestoreAsync(flags);
 
         await ExpectAsync(Kept);
         ResponseHeader after = (await _etcd.Kv.GetAsync("app/State")).Header;

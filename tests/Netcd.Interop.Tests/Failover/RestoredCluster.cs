@@ -34,7 +34,8 @@ internal sealed class RestoredCluster(
     }
 
     /// <summary>Kills all members, and continues from the state that was kept.</summary>
-    public async Task RestoreAsync()
+    /// <param name="more">More flags for a restore from files.</param>
+    public async Task RestoreAsync(string[] more)
     {
         await Task.WhenAll(cluster.Running.Select(static member => member.Process.KillAsync()));
         if (IsInPlace)
@@ -47,8 +48,8 @@ internal sealed class RestoredCluster(
         }
 
         // The last member is restored only after the others serve.
-        await Task.WhenAll(cluster.Members.SkipLast(1).Select(RestoreAsync));
-        await RestoreAsync(cluster.Members[^1]);
+        await Task.WhenAll(cluster.Members.SkipLast(1).Select(member => RestoreAsync(member, more)));
+        await RestoreAsync(cluster.Members[^1], more);
     }
 
     private static string Require(CommandResult result)
@@ -97,12 +98,12 @@ internal sealed class RestoredCluster(
         };
     }
 
-    private Task RestoreAsync(ClusterMember member)
+    private Task RestoreAsync(ClusterMember member, string[] more)
     {
         Directory.Delete(member.Process.DataDirectory, recursive: true);
         Require(OwnUtl.Run([
             .. _source, $"--name={member.Name}", $"--data-dir={member.Process.DataDirectory}",
-            $"--initial-advertise-peer-urls={member.Process.PeerUrl}", InitialCluster(cluster.Members),
+            $"--initial-advertise-peer-urls={member.Process.PeerUrl}", InitialCluster(cluster.Members), .. more,
         ]));
         return StartAsync(member);
     }

@@ -374,7 +374,8 @@ CHECKED_GUARDS = """
     takeover-with-force removed-with-wal-dir damaged-markers database-without-wal lost-id misplaced-data damaged-wal
     foreign-database database-ahead-of-wal commit-ahead-of-wal snapshot-ahead-of-wal damaged-database missing-database
     forgotten-force separate-restore removed-id newer-cluster v2-keys other-identity already-bootstrapped
-    awaited-as-joiner earlier-backup running-original initial-corruption-check rival-restore
+    awaited-as-joiner earlier-backup running-original initial-corruption-check rival-restore unfinished-restore
+    root-password
 """.split()
 TABLE = CORE + "Host/StartGuards.cs"
 BUGS += [
@@ -388,6 +389,8 @@ BUGS += [
         (CORE + "Bootstrap/ClusterFormation.Join.cs", "        if (options.JoinsCurrentMembers)\n",
          "        if ($BUG) { (members, error) = ([running.Members[0] with { Name = options.Name }], \"\"); return true; }\n"
          "        if (options.JoinsCurrentMembers)\n")]),
+    ("guard-other-cluster", "new members bootstrap beside a peer that has data", "guards", [
+        (CORE + "Bootstrap/OtherClusterWait.cs", "return _seenAt.Count > 0;", "return !$BUG && _seenAt.Count > 0;")]),
     ("guard-join-has-run", "a wiped member joins under its old ID", "guards", [
         (CORE + "Bootstrap/FirstStartRule.cs", "response?.ClusterId == clusterId && Knows", "!$BUG && response?.ClusterId == clusterId && Knows")]),
     ("guard-join-unconfirmed", "a joining member treats silent peers as proof of a first start", "guards", [

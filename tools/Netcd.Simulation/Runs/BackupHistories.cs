@@ -148,7 +148,7 @@ internal sealed class BackupHistories
     private void RestoreWithBump()
     {
         (_check.IsProvable, _wasRestored) = (false, true);
-        Replace(Restore(Newest(), state: $"{_random.Next()}", bump: 1000));
+        Replace(Restore(Newest(), isInPlace: _random.Next(2) == 0, bump: 1000));
     }
 
     private void RestoreSnapshot()
@@ -157,7 +157,7 @@ internal sealed class BackupHistories
         Chain chain = Newest();
         bool isStale = _random.Next(2) == 1 && chain.Copy.Revision > 1;
         (_check.IsOrdinary, _check.IsProvable) = (false, false);
-        Replace(Restore(isStale ? chain with { Segments = [] } : chain, state: "", bump: 0));
+        Replace(Restore(isStale ? chain with { Segments = [] } : chain, isInPlace: true, bump: 0));
     }
 
     private void RollBack()
@@ -176,7 +176,7 @@ internal sealed class BackupHistories
     private void Rehearse()
     {
         (_check.IsOrdinary, _check.IsProvable) = (false, false);
-        SimMachine copy = Restore(Newest(), state: $"{_random.Next()}", bump: 0);
+        SimMachine copy = Restore(Newest(), isInPlace: false, bump: 0);
         Start([copy]);
         Write(_random.Next(2) == 0 ? [copy] : _members);
         _check.CheckRestore();
@@ -224,10 +224,10 @@ internal sealed class BackupHistories
     private Chain Newest() =>
         Chain.AllIn(_archive.Store).Last(chain => chain.Timeline.MemberId == _members[0].MemberId);
 
-    /// <summary>Without a state, the IDs follow from the flags, as after <c>snapshot restore</c>.</summary>
-    private SimMachine Restore(Chain chain, string state, ulong bump)
+    /// <summary>In place, the flags give the restored member the IDs of a single initial member.</summary>
+    private SimMachine Restore(Chain chain, bool isInPlace, ulong bump)
     {
-        SimMachine machine = state == "" ? _members[0] : _cluster.LayOut();
+        SimMachine machine = isInPlace ? _members[0] : _cluster.LayOut();
         string alone = $"{machine.Name}={machine.PeerUrl}";
         var options = new SnapshotRestoreOptions
         {
@@ -243,7 +243,7 @@ internal sealed class BackupHistories
         new SnapshotRestore(options, disk, _members[0].Process!.Clock, NullLog.Instance).RunFrom(path =>
         {
             new ChainReplay(_archive, disk).WriteTo(path, chain, new RestoreTarget());
-            return new(state);
+            return new();
         });
         Stop([machine]);
         machine.Disk.ReplaceWith(disk);

@@ -31,6 +31,7 @@ internal sealed class ClusterSlips(StoryCluster story)
         "join-has-run" => Wipe(story.Form(3)[0], isNewCluster: false),
         "awaited-as-joiner" => BootstrapLearner(),
         "earlier-backup" => LoseVolumeBesideBackup(),
+        "other-cluster" => ScaleSingleServer(),
         "join-member-list" => JoinUninvited(),
         "join-unconfirmed" => JoinBesideSilentMember(),
         "join-version" => JoinWithOldVersion(),
@@ -145,6 +146,19 @@ internal sealed class ClusterSlips(StoryCluster story)
         machine.Process!.After(TimeSpan.Zero, recorder.Start);
         StoryCluster.Require(story.Wait(() => Chain.AllIn(archive.Store).Any(), 60), "there is no backup");
         return Wipe(machine, isNewCluster: true);
+    }
+
+    private SimMachine ScaleSingleServer()
+    {
+        SimMachine[] members = [story.Form(1)[0], Cluster.LayOut(), Cluster.LayOut()];
+        string all = StoryCluster.InitialClusterOf(members);
+        foreach (SimMachine added in members[1..])
+        {
+            added.Options = added.Options with { IsNewCluster = true, InitialCluster = all };
+        }
+
+        members[1].Start();
+        return members[2];
     }
 
     private SimMachine JoinUninvited()

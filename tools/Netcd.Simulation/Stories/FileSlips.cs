@@ -28,6 +28,7 @@ internal sealed class FileSlips(StoryCluster story)
             Reconfigure(Stopped(3), static o => o with { TakeOverFrom = "1", ForceNewCluster = true }),
         "removed-with-wal-dir" => MarkRemoved(Stopped(3)),
         "damaged-markers" => FlipBit(Stopped(3), "/data/member/markers", 0),
+        "unfinished-restore" => KillRestore(),
         "database-without-wal" => Change(Stopped(1), static disk => disk.DeleteDirectory(Wal)),
         "misplaced-data" => Reconfigure(Stopped(1), static o => o with { DataDirectory = "/data/etcd" }),
         "damaged-wal" => DamageWal(Stopped(3)),
@@ -43,6 +44,7 @@ internal sealed class FileSlips(StoryCluster story)
         "initial-corruption-check" => Reconfigure(
             Spoil(Stopped(3)), static o => o with { InitialCorruptCheck = true, OnlyReportsDivergence = true }),
         "first-fingerprint" => Reconfigure(Spoil(Stopped(3)), static o => o with { InitialCorruptCheck = false }),
+        "root-password" => Reconfigure(Stopped(3), static o => o with { RootPassword = RootPasswordUse.Given }),
         _ => null,
     };
 
@@ -140,6 +142,13 @@ internal sealed class FileSlips(StoryCluster story)
         wal.AppendState(stored.Content.State with { Commit = stored.Content.LastIndex + 5 });
         wal.Flush(sync: true);
         return machine;
+    }
+
+    private SimMachine KillRestore()
+    {
+        SimMachine machine = Stopped(1);
+        story.Restore(machine, machine.Disk.ReadFile(Database), machine.Options.InitialCluster);
+        return Change(machine, static disk => disk.Rename("/data/member", "/data/member" + UnfinishedRestore.Suffix));
     }
 
     private SimMachine LoseRestoredDatabase()

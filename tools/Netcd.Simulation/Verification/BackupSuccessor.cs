@@ -109,8 +109,6 @@ internal sealed class BackupSuccessor(SimCluster old, Random random, string loca
         new SnapshotRestore(options, disk, old.Machines[0].Process!.Clock, NullLog.Instance).RunFrom(path =>
         {
             new ChainReplay(_archive, disk).WriteTo(path, chain, new RestoreTarget());
-
-            // Without a name for the state, the IDs are those of the old cluster, as after `snapshot restore`.
             return new();
         });
         machine.Disk.ReplaceWith(disk);

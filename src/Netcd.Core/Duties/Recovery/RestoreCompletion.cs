@@ -1,4 +1,5 @@
 using Netcd.Core.Bootstrap;
+using Netcd.Core.Replication.Apply;
 using Netcd.Core.Replication.Consensus;
 using Netcd.Core.Replication.Peers;
 using Netcd.Core.Replication.Proposals;
@@ -48,7 +49,8 @@ internal sealed class RestoreCompletion(
                     return;
                 }
 
-                long revision = RevisionClock.After(_restore.MustPass, RevisionClock.Read(environment.Clock));
+                long reading = RevisionRaise.ReadClock(environment.Clock, environment.Log);
+                long revision = RevisionClock.After(_restore.MustPass, reading);
                 await proposer.ProposeAsync(InternalRequestKind.LeaseCheckpoint, RaiseEntry.Encode(revision));
             }
 

@@ -2,10 +2,8 @@ using System.Globalization;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Replication.Consensus;
 using Netcd.Core.Replication.Peers;
-using Netcd.Core.Replication.Snapshots;
 using Netcd.Core.Runtime.World;
 using Netcd.Core.State.Membership;
-using Netcd.Core.State.Mvcc;
 using Netcd.Raft;
 using Netcd.Telemetry.Logging;
 using static Netcd.Core.Duties.Recovery.TakeoverIds;
@@ -34,8 +32,6 @@ internal sealed class Takeover
 
     private readonly MemberEnvironment _environment;
     private readonly AppliedIndex _applied;
-    private readonly SnapshotTaker _snapshots;
-    private readonly MvccStore _store;
     private readonly bool _hasNoHistory;
     private readonly (ulong Term, ulong Index) _last;
     private readonly Entry[] _changes = [];
@@ -46,9 +42,9 @@ internal sealed class Takeover
     private long _warnedAt;
 
     /// <summary>Reads the end of the log. Create the object before the member starts.</summary>
-    public Takeover(MemberEnvironment environment, AppliedIndex applied, SnapshotTaker snapshots, MvccStore store)
+    public Takeover(MemberEnvironment environment, AppliedIndex applied)
     {
-        (_environment, _applied, _snapshots, _store) = (environment, applied, snapshots, store);
+        (_environment, _applied) = (environment, applied);
         Fence = new TakeoverFence(environment);
         _ = ulong.TryParse(
             Files.Markers[Marker.TakeoverIndex].FirstOrDefault(), CultureInfo.InvariantCulture, out _wonAt);
@@ -59,11 +55,6 @@ internal sealed class Takeover
         {
             log.Entries(Files.CommitIndex + 1, log.LastIndex + 1, ulong.MaxValue, out ReadOnlyMemory<Entry> tail);
             _changes = [.. tail.ToArray().Where(static entry => entry.Type == EntryType.ConfChange)];
-        }
-
-        if (Fence.IsIsolated)
-        {
-            snapshots.RequestAfter(Files.CommitIndex - 1);
         }
     }
 
@@ -103,12 +94,7 @@ internal sealed class Takeover
 
         await WaitAsync(() => _applied.Value >= Files.CommitIndex, stopping);
         _warnedAt = _environment.Clock.GetTimestamp();
-        _environment.State.SetTakingOver(Fence.IsPending || Fence.IsIsolated);
-        if (Fence.IsIsolated)
-        {
-            await PrepareSkipAsync(stopping);
-        }
-
+        _environment.State.SetTakingOver(Fence.IsPending);
         if (Fence.Refusal is null && await NegotiateAsync(stopping) is { } reason)
         {
             _plan = null;
@@ -120,14 +106,6 @@ internal sealed class Takeover
         {
             await ContinueWithoutTakeoverAsync(stopping);
         }
-    }
-
-    private async Task PrepareSkipAsync(CancellationToken stopping)
-    {
-        await WaitAsync(() => _snapshots.Durable.Index >= Files.CommitIndex, stopping);
-        long revision = RevisionClock.After(_store.CurrentRevision, RevisionClock.Read(_environment.Clock));
-        await Fence.RecordAsync(TakeoverStage.Skipping, revision);
-        throw new MemberRestartException(RestartReason.Takeover, "the takeover continues by raising the revision");
     }
 
     /// <returns>The reason for a refusal, or null if the lost members are removed.</returns>

@@ -43,7 +43,6 @@ internal sealed class TakeoverFence
 
         _refusal = _markers[Marker.TakeoverRefused].LastOrDefault();
         _lost = _refusal is null ? _record.Lost.Union(_named) : _record.Lost;
-        IsIsolated = _record.Stage == TakeoverStage.Snapshotting;
     }
 
     /// <summary>The members whose messages are dropped.</summary>
@@ -67,9 +66,6 @@ internal sealed class TakeoverFence
     /// <summary>The file that the operator deletes to ask for the same takeover again.</summary>
     public string RefusalPath => _markers.PathOf(Marker.TakeoverRefused);
 
-    /// <summary>Whether the member must serve neither clients nor members, because its revision will jump.</summary>
-    public bool IsIsolated { get; }
-
     /// <summary>Whether a lost member is still a member.</summary>
     public bool IsPending => Lost.Any(IsMember);
 
@@ -80,7 +76,7 @@ internal sealed class TakeoverFence
 
     /// <summary>Returns whether Raft must not see a message.</summary>
     public bool Drops(in Message message) => !Lost.IsEmpty
-        && (IsIsolated || Lost.Contains(message.From) || Lost.Contains(MessageHints.OriginOf(message))
+        && (Lost.Contains(message.From) || Lost.Contains(MessageHints.OriginOf(message))
             || ((message.Type is MessageType.MsgVoteResp or MessageType.MsgPreVoteResp
                 || (!_isDecided && _refusal is null)) && IsPending));
 
@@ -92,7 +88,7 @@ internal sealed class TakeoverFence
         new TakeoverRecord(Lost, Recorded.Any(IsMember) ? TakeoverStage.Extended : TakeoverStage.Fenced));
 
     /// <summary>Records the next stage durably.</summary>
-    public Task RecordAsync(TakeoverStage stage, long revision = 0) => WriteAsync(new(Recorded, stage, revision));
+    public Task RecordAsync(TakeoverStage stage) => WriteAsync(new(Recorded, stage));
 
     /// <summary>Records durably that the current settings are refused, and then ignores them.</summary>
     public async Task RefuseAsync(string reason)

@@ -23,6 +23,9 @@ internal sealed class SpaceAlarmTracker(
     private long _proposedAt;
     private long? _ownSince;
 
+    /// <summary>Returns whether the cluster has ever continued from old data.</summary>
+    public required Func<bool> IsRestored { get; init; }
+
     public bool IsActive => alarms.IsActive(AlarmType.Nospace);
 
     public bool IsOld => _isOld;
@@ -70,7 +73,9 @@ internal sealed class SpaceAlarmTracker(
 
     private bool IsOwn(AlarmRecord alarm) => alarm.MemberId == environment.Files.MemberId;
 
-    private bool IsOfRemovedMember(AlarmRecord alarm) => raft.Membership.View.IsRemoved(alarm.MemberId);
+    // A restore keeps the alarms of the old members, but forgets those members instead of recording their removal.
+    private bool IsOfRemovedMember(AlarmRecord alarm) => raft.Membership.View.IsRemoved(alarm.MemberId)
+        || (raft.Membership.View.Find(alarm.MemberId) is null && IsRestored());
 
     // An alarm that was raised by hand with the ID of no member belongs to nobody.
     private bool IsOfAbsentMember(AlarmRecord alarm) => environment.Peers.ActiveSince(alarm.MemberId) is null

@@ -1,3 +1,4 @@
+using Netcd.Core.Bootstrap;
 using Netcd.Core.State.Membership;
 using Netcd.Raft;
 
@@ -8,7 +9,7 @@ namespace Netcd.Core.Host.Offline;
 /// <param name="ClusterId">The cluster.</param>
 internal sealed record BackupIdentity(Member Member, ulong ClusterId)
 {
-    private const string Name = "etcdctl-v2-backup";
+    private const string Name = StartFacts.NameInCopies;
     private const string PeerUrl = "http://use-flag--force-new-cluster:2080";
 
     /// <summary>The raft configuration: this member alone.</summary>

@@ -76,11 +76,7 @@ internal sealed class ClusterRecovery
                 + "--force-new-cluster");
         }
 
-        return new RestoreFacts($"{Best.Identity.ClusterId:x}/{Best.Last}")
-        {
-            Revision = member.Store.CurrentRevision,
-            IsComplete = IsComplete,
-        };
+        return new RestoreFacts { Revision = member.Store.CurrentRevision };
     }
 
     private static void RequireOneHistory(Survivor[] survivors)

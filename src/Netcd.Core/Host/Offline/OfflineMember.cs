@@ -12,7 +12,16 @@ internal static class OfflineMember
 
     /// <summary>The settings that open a directory.</summary>
     public static MemberOptions OptionsFor(string dataDirectory) =>
-        new() { Name = "", DataDirectory = dataDirectory, InitialCluster = "", IgnoresV2Keys = true, PeerUrls = [], ClientUrls = [] };
+        new()
+        {
+            Name = "",
+            DataDirectory = dataDirectory,
+            InitialCluster = "",
+            IgnoresV2Keys = true,
+            KeepsRevisions = true,
+            PeerUrls = [],
+            ClientUrls = [],
+        };
 
     /// <summary>Lets the member apply its log until a condition holds.</summary>
     /// <returns>The member, stopped.</returns>

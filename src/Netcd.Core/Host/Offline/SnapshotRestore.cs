@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Netcd.Core.Bootstrap;
 using Netcd.Core.Membership;
+using Netcd.Core.Replication.Apply;
 using Netcd.Core.State.Backend;
 using Netcd.Core.State.Membership;
 using Netcd.Core.State.Mvcc;
@@ -14,7 +15,7 @@ namespace Netcd.Core.Host.Offline;
 
 /// <summary>
 /// Makes the data directory of a member of a new cluster from a snapshot file: keys, leases, users and alarms are those of the snapshot,
-/// members and ids are new. The log begins with the members' addition, and a raft snapshot covers it.
+/// members and ids are those that etcd derives from the flags. The log begins with the members' addition, and a raft snapshot covers it.
 /// </summary>
 /// <param name="options">Settings.</param>
 /// <param name="disk">Where the files are.</param>
@@ -22,7 +23,7 @@ namespace Netcd.Core.Host.Offline;
 /// <param name="log">Takes messages.</param>
 internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk, TimeProvider clock, ILog log)
 {
-    private const string UnfinishedSuffix = ".restoring";
+    private const string UnfinishedSuffix = UnfinishedRestore.Suffix;
 
     /// <summary>How many members the new cluster has.</summary>
     /// <exception cref="OfflineException">The settings make no sense.</exception>
@@ -60,7 +61,7 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
             WarnIfDamaged(path);
         }
 
-        return new RestoreFacts($"{replayed}");
+        return new RestoreFacts();
     });
 
     /// <summary>Restores a database that comes from somewhere else; the path of the snapshot only names the origin in messages.</summary>
@@ -78,6 +79,10 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
         {
             disk.CreateDurableDirectory(DataDirectory);
             using var output = new MemberOutput(disk, DataDirectory, UnfinishedSuffix);
+            if (WalDirectory.Length > 0)
+            {
+                new UnfinishedRestore(disk, DataDirectory).DiscardWal(WalDirectory);
+            }
 
             // Another restore may have finished since the first check.
             CheckTargets();
@@ -110,7 +115,7 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
         return plan;
     }
 
-    private ImmutableArray<Member> FormCluster(string tokenSuffix = "")
+    private ImmutableArray<Member> FormCluster()
     {
         if (!MemberUrls.TryParseAll(options.PeerUrls.Split(','), out string[] own, out string error)
             || !InitialCluster.TryParse(options.InitialCluster, out InitialCluster? cluster, out error))
@@ -136,7 +141,7 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
                 $"--initial-cluster has {shown} but missing from --initial-advertise-peer-urls={string.Join(',', own)} (resolved urls: \"{resolved}\" != \"{string.Join(',', listed.Order(StringComparer.Ordinal))}\")");
         }
 
-        return cluster.TryFormMembers(options.InitialClusterToken + tokenSuffix, out ImmutableArray<Member> members, out error)
+        return cluster.TryFormMembers(options.InitialClusterToken, out ImmutableArray<Member> members, out error)
             ? members
             : throw new OfflineException(error);
     }
@@ -144,15 +149,24 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
     private void CheckTargets()
     {
         if (disk.FileExists(DataDirectory)
-            || MemberOutput.ListFinished(disk, DataDirectory, "member", UnfinishedSuffix).Length > 0)
+            || MemberOutput.ListFinished(disk, DataDirectory, "member", UnfinishedSuffix).Any(IsInTheWay))
         {
             throw new OfflineException($"data-dir \"{DataDirectory}\" not empty or could not be read");
         }
 
-        if (options.WalDirectory.Length > 0)
+        if (WalDirectory.Length > 0 && !new UnfinishedRestore(disk, DataDirectory).HasPublished(WalDirectory))
         {
             MemberOutput.RequireUnusedWal(disk, options.WalDirectory, UnfinishedSuffix);
         }
+    }
+
+    /// <summary>A WAL directory inside the data directory has its own check, and so have its temporary names.</summary>
+    private bool IsInTheWay(string name)
+    {
+        string own = WalDirectory.Length > 0 ? Path.GetRelativePath(DataDirectory, WalDirectory) : "";
+        bool isOfWal = name == own || name == own + UnfinishedSuffix
+            || name == own + UnfinishedSuffix + OutputLock.Suffix;
+        return !isOfWal;
     }
 
     private RestorePlan Build(MemberOutput output, Func<string, RestoreFacts> source)
@@ -166,8 +180,8 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
             // that may be damaged already would be refused if it still has their digest.
             var settings = new BoltOptions { Checksums = !options.SkipHashCheck, ChecksumPath = output.Checksums };
             using BoltDatabase database = BoltDatabase.Open(disk, path, settings, log);
-            facts = Inspect(database, facts with { HasV2Keys = kept is not null });
-            RestorePlan plan = RestorePlan.For(facts, options.BumpRevision);
+            facts = Inspect(database, facts);
+            RestorePlan plan = RestorePlan.For(facts, options.BumpRevision, RevisionClock.Read(clock));
             Write(output, database, kept ?? new(), plan, facts);
             return plan;
         }
@@ -199,7 +213,7 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
 
     private void Write(MemberOutput output, BoltDatabase database, V2Store v2, RestorePlan plan, RestoreFacts facts)
     {
-        ImmutableArray<Member> members = FormCluster(plan.TokenSuffix);
+        ImmutableArray<Member> members = FormCluster();
 
         // FirstStartRule takes any other ID for the sign of an earlier history, and would never let the members vote.
         ulong cluster = MemberIds.ComputeCluster([.. members.Select(static m => m.Id)]);
@@ -216,12 +230,14 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
         }
 
         Array.ForEach(additions, addition => membership.Apply(addition, writer));
-        long raised = plan.Bump > 0 ? Bump(writer, facts.Revision, plan.Bump) : facts.RaisedTo;
-
-        // Otherwise, the database stays as etcd's tool leaves it.
-        if (plan.FollowsClock || facts.RaisedTo > 0)
+        if (plan.Bump > 0)
         {
-            new RestoreRecord(raised, plan.FollowsClock ? Math.Max(raised, facts.UsedRevision) : 0).Write(writer);
+            RevisionRaise.Prepare(writer, BumpedRevision(facts.Revision, plan.Bump), facts.UsedRevision);
+        }
+        else if (facts.RaisedTo > 0)
+        {
+            // The data may still ask for the raise of an earlier restore.
+            new RestoreRecord(facts.RaisedTo).Write(writer);
         }
 
         // The new log has no entries of an earlier release.
@@ -233,17 +249,13 @@ internal sealed class SnapshotRestore(SnapshotRestoreOptions options, IDisk disk
         FoundingLog.Write(disk, clock, wal, output.Snap, membership, additions, v2, log);
     }
 
-    private long Bump(BoltWriter writer, long newest, ulong amount)
+    private long BumpedRevision(long newest, ulong amount)
     {
-        long latest = amount <= (ulong)(long.MaxValue - newest)
+        long latest = amount <= (ulong)Math.Max(0, RevisionClock.HighestToPass - newest)
             ? newest + (long)amount
             : throw new OfflineException($"revision {newest} cannot be bumped by {amount}");
         log.Info("bumping latest revision", [("latest-revision", newest), ("bump-amount", amount), ("new-latest-revision", latest)]);
         log.Info("marking revision compacted", [("revision", latest)]);
-        RestorePlan.Raise(writer, latest);
-
-        // etcd's tool adds this empty record too, and it is part of the hash.
-        writer.Put(BucketId.Key, CompactionMeta.Encode(latest), []);
         return latest;
     }
 

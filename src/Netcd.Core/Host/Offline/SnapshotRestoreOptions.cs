@@ -27,6 +27,6 @@ internal sealed record SnapshotRestoreOptions
     /// <summary>Takes a file without checksum, or one whose checksum does not fit. Needed for files out of a data directory.</summary>
     public bool SkipHashCheck { get; init; }
 
-    /// <summary>The amount by which to raise the revision. With null, the restore chooses it.</summary>
+    /// <summary>The least amount by which to raise the revision. 0 keeps it, and with null, the restore chooses.</summary>
     public ulong? BumpRevision { get; init; }
 }

@@ -28,7 +28,6 @@ internal static class WalReplay
             var alone = OfflineMember.OptionsFor(copy) with
             {
                 ForceNewCluster = true,
-                KeepsRevisions = true,
                 QuotaBackendBytes = -1,
             };
             EtcdMember member = OfflineMember.Run(world, alone, NullLog.Instance, running =>

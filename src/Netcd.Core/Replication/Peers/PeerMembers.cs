@@ -17,6 +17,9 @@ internal sealed record PeerMembers(ulong ClusterId, ImmutableArray<Member> Membe
     /// <summary>Whether the member knows that an entry from a leader was committed. etcd does not tell.</summary>
     public bool HasCommitted { get; init; }
 
+    /// <summary>Whether the member has keys or users, or null if it does not say, as etcd does not.</summary>
+    public bool? HasData { get; init; }
+
     /// <summary>Those of <see cref="Members"/> that have started, although their attributes do not show it.</summary>
     public ImmutableSortedSet<ulong> Started { get; init; } = [];
 

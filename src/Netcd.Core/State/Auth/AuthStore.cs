@@ -21,7 +21,7 @@ internal sealed partial class AuthStore
     private readonly Gauge _revisionMetric;
     private readonly ILog _log;
     private AccessRules _rules = new();
-    private bool _isRestored;
+    private RestoreRecord? _restore;
     private AuthView _view = new(false, 1, UserTable.Empty);
 
     /// <summary>Creates an empty store.</summary>
@@ -81,14 +81,14 @@ internal sealed partial class AuthStore
             _tokens.DropUser(user.Name);
         }
 
-        _isRestored = RestoreRecord.Read(backend) is not null;
+        _restore = RestoreRecord.Read(backend);
         Publish(backend.Get(BucketId.Auth, "authEnabled"u8) is [1], Math.Max(revision, 1));
     }
 
-    /// <summary>Sets <see cref="AuthView.IsRestored"/>. Apply loop only.</summary>
-    public void MarkRestored()
+    /// <summary>Sets <see cref="AuthView.Restore"/>. Apply loop only.</summary>
+    public void OnRaised(RestoreRecord record)
     {
-        _isRestored = true;
+        _restore = record;
         Publish(View.IsEnabled, View.Revision);
     }
 
@@ -185,7 +185,7 @@ internal sealed partial class AuthStore
 
     private void Publish(bool enabled, ulong revision)
     {
-        Volatile.Write(ref _view, new AuthView(enabled, revision, _rules.FreezeUsers()) { IsRestored = _isRestored });
+        Volatile.Write(ref _view, new AuthView(enabled, revision, _rules.FreezeUsers()) { Restore = _restore });
         Digest = _rules.DigestOf(enabled);
         _revisionMetric.Set(revision);
         Changed?.Invoke();

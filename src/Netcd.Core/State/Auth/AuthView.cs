@@ -1,4 +1,5 @@
 using System.Text;
+using Netcd.Core.State.Backend;
 
 namespace Netcd.Core.State.Auth;
 
@@ -23,7 +24,13 @@ internal sealed class AuthView
     public ulong Revision { get; }
 
     /// <summary>Whether the cluster has ever continued from old data, so that clients may know a later state.</summary>
-    public bool IsRestored { get; init; }
+    public bool IsRestored => Restore is not null;
+
+    /// <summary>The record of the last restore, or null if there was none.</summary>
+    public RestoreRecord? Restore { get; init; }
+
+    /// <summary>Whether there is any user.</summary>
+    public bool HasUsers => !_users.IsEmpty;
 
     /// <summary>Finds a user; null when there is none.</summary>
     public AuthUser? Find(string name) => _users.Find(name);

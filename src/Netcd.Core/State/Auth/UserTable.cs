@@ -15,6 +15,8 @@ internal sealed class UserTable
 
     public static UserTable Empty { get; } = new(new Dictionary<string, AuthUser>?[PartCount]);
 
+    public bool IsEmpty => !_parts.Any(static part => part is { Count: > 0 });
+
     public AuthUser? Find(ReadOnlySpan<char> name) =>
         _parts[PartOf(name)] is { } part
         && part.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(name, out AuthUser? user)

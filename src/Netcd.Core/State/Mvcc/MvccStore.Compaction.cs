@@ -64,12 +64,22 @@ internal sealed partial class MvccStore
         return EtcdError.None;
     }
 
-    /// <summary>Skips to a later revision, and compacts up to it. Call it on the apply loop, inside an entry.</summary>
-    internal void Raise(long revision)
+    /// <summary>Skips to a later revision, and compacts the history. Call it on the apply loop, in an entry.</summary>
+    /// <param name="revision">The new revision.</param>
+    /// <param name="leavesRecord">
+    /// Whether that revision gets the empty record of etcd's bump, from which tools read the revision of a snapshot. It
+    /// then stays uncompacted, so that a client can compact at the current revision. Otherwise, it is compacted too.
+    /// </param>
+    internal void Raise(long revision, bool leavesRecord)
     {
         _revision = revision;
         _raises.Enqueue(revision);
-        Compact(revision, out _);
+        Compact(leavesRecord ? revision - 1 : revision, out _);
+        if (leavesRecord)
+        {
+            _backend.Revisions.Allocate(0);
+            _backend.Revisions.Append(new Revision(revision, 0), isTombstone: false, length: 0);
+        }
     }
 
     /// <summary>Repeats the last compaction without keeping the record of a bumped revision. Apply loop only.</summary>

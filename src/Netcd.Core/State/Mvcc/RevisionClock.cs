@@ -14,6 +14,9 @@ internal static class RevisionClock
     /// <summary>The lowest reading, which the clock had in October 2020. Writes alone do not get this far.</summary>
     public const long First = 1000 * Step;
 
+    /// <summary>The highest revision from which <see cref="After"/> cannot overflow.</summary>
+    public const long HighestToPass = long.MaxValue - (2 * Step);
+
     private const long Last = 90_000 * Step;
     private const long TicksPerRevision = TimeSpan.TicksPerSecond / 40_000;
     private const long RevisionsPerTerm = 400;

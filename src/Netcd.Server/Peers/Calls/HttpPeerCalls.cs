@@ -40,6 +40,7 @@ internal sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
                     {
                         BackupPosition = answer.BackupPosition,
                         HasCommitted = answer.HasCommitted,
+                        HasData = answer.HasData,
                         Standing = answer.Standing,
                         Started = answer.Started,
                         Takeover = answer.Takeover,
@@ -214,6 +215,7 @@ internal sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
                 BackupPosition = long.TryParse(backup, CultureInfo.InvariantCulture, out long at) ? at : null,
                 AccessDigest = long.TryParse(access, CultureInfo.InvariantCulture, out long digest) ? digest : 0,
                 HasCommitted = PeerResponse.Header(response, PeerHeaders.Committed).Length > 0,
+                HasData = bool.TryParse(PeerResponse.Header(response, PeerHeaders.HasData), out bool has) ? has : null,
                 Started = MemberIds.TryParseAll(PeerResponse.Header(response, PeerHeaders.Started), out var ids)
                     ? ids
                     : [],

@@ -25,6 +25,9 @@ internal sealed record PeerCallResponse(HttpStatusCode Status, string ClusterId,
     /// <inheritdoc cref="PeerMembers.HasCommitted"/>
     public bool HasCommitted { get; init; }
 
+    /// <inheritdoc cref="PeerMembers.HasData"/>
+    public bool? HasData { get; init; }
+
     /// <inheritdoc cref="PeerMembers.Started"/>
     public ImmutableSortedSet<ulong> Started { get; init; } = [];
 

@@ -23,8 +23,11 @@ internal static class PeerHeaders
     /// <summary>Present if the sender can apply entries by the rules of the cluster version, as since 0.5.</summary>
     public const string ApplyRules = "X-Netcd-Apply-Rules";
 
-    /// <summary>Present if the sender applies the entry that raises the revision, as since 0.10.</summary>
+    /// <summary>The newest form of the entry that raises the revision, of those that the sender applies.</summary>
     public const string Raises = "X-Netcd-Raises";
+
+    /// <summary>The form of that entry since 0.11, which leaves a record. Release 0.10 sends 1.</summary>
+    internal const int RaiseForm = 2;
 
     /// <summary>Oldest cluster version that the sender speaks with.</summary>
     public const string MinClusterVersion = "X-Min-Cluster-Version";
@@ -50,6 +53,9 @@ internal static class PeerHeaders
     /// <summary>Is present if <see cref="PeerMembers.HasCommitted"/> is set. Only netcd sends it.</summary>
     internal const string Committed = "X-Netcd-Committed";
 
+    /// <summary>The <see cref="PeerMembers.HasData"/> of a member list. Only netcd sends it.</summary>
+    internal const string HasData = "X-Netcd-Has-Data";
+
     /// <summary>The <see cref="PeerMembers.Started"/> of a member list. Only netcd sends it.</summary>
     internal const string Started = "X-Netcd-Started";
 
@@ -66,7 +72,7 @@ internal static class PeerHeaders
         headers.TryAddWithoutValidation(ServerVersion, sender.Versions.Server);
         headers.TryAddWithoutValidation(V2DirectoryUpdates, "1");
         headers.TryAddWithoutValidation(ApplyRules, "1");
-        headers.TryAddWithoutValidation(Raises, "1");
+        headers.TryAddWithoutValidation(Raises, $"{RaiseForm}");
         headers.TryAddWithoutValidation(MinClusterVersion, EtcdVersion.MinCluster.ToString());
         headers.TryAddWithoutValidation(ClusterId, MemberIds.ToText(sender.ClusterId));
         headers.TryAddWithoutValidation(PeerUrls, string.Join(',', sender.PeerUrls));

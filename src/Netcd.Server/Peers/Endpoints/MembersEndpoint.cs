@@ -32,6 +32,11 @@ internal sealed class MembersEndpoint(HttpPeerTransport transport) : IHttpHandle
             exchange.ResponseHeaders[PeerHeaders.Committed] = "true";
         }
 
+        if (list.HasData is { } hasData)
+        {
+            exchange.ResponseHeaders[PeerHeaders.HasData] = hasData ? "true" : "false";
+        }
+
         if (!list.Started.IsEmpty)
         {
             exchange.ResponseHeaders[PeerHeaders.Started] = MemberIds.ToList(list.Started);

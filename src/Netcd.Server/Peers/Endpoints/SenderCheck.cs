@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Netcd.Core.Membership;
 using Netcd.Core.Replication.Peers;
@@ -55,7 +56,8 @@ internal static class SenderCheck
         if (TryVersion(exchange.RequestHeaders[PeerHeaders.ServerVersion].ToString(), out EtcdVersion version))
         {
             handler.OnRelease(from, version);
-            handler.OnRaises(from, exchange.RequestHeaders.ContainsKey(PeerHeaders.Raises));
+            _ = int.TryParse(exchange.RequestHeaders[PeerHeaders.Raises], CultureInfo.InvariantCulture, out int form);
+            handler.OnRaises(from, form >= PeerHeaders.RaiseForm);
             handler.OnProgram(from, isNetcd ? PeerProgram.Netcd : PeerProgram.Etcd);
         }
 

@@ -26,6 +26,7 @@ internal static class MemberSettings
         IsNewCluster = o.Cluster.IsNew,
         JoinsCurrentMembers = o.Classic.Peers.Count > 0,
         ForceNewCluster = o.ForceNewCluster,
+        RootPassword = UseOfRootPassword(o.Auth),
         StrictReconfigurationCheck = o.Cluster.StrictReconfigCheck,
         MaxLearners = o.Cluster.MaxLearners,
         InitialClusterToken = o.Cluster.Token,
@@ -124,6 +125,11 @@ internal static class MemberSettings
             ? IPAddress.IsLoopback(address)
             : url.Text.Contains("://localhost:", StringComparison.Ordinal)
                 || url.Text.StartsWith("unix", StringComparison.Ordinal);
+
+    private static RootPasswordUse UseOfRootPassword(AuthOptions auth) =>
+        !auth.IsRootPasswordForBootstrap ? RootPasswordUse.None
+        : auth.RootPassword!().Length == 0 ? RootPasswordUse.Missing
+        : RootPasswordUse.Given;
 
     private static string BackupArguments(ContinuousBackupOptions backup) =>
         backup.Location.Length == 0 ? ""

@@ -19,22 +19,6 @@ internal static class RootAccount
     private static readonly TimeSpan VersionPause = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Returns why a member must not serve a cluster that has no authentication, or null.</summary>
-    /// <param name="options">Options with a root password.</param>
-    /// <param name="isNew">Whether this member is bootstrapping the cluster, and no client has written to it.</param>
-    public static string? RefusalOfOpenCluster(AuthOptions options, bool isNew) =>
-        (options.IsRootPasswordForBootstrap, options.RootPassword!().Length == 0, isNew) switch
-        {
-            (true, true, true) =>
-                "the user root has no password, so any client could read and change all keys. Set ETCD_ROOT_PASSWORD "
-                + "or ETCD_ROOT_PASSWORD_FILE, or accept this with ALLOW_NONE_AUTHENTICATION=yes",
-            (true, false, false) =>
-                "ETCD_ROOT_PASSWORD or ETCD_ROOT_PASSWORD_FILE is set, but authentication is disabled in this existing "
-                + "cluster, and enabling it would lock out the clients of all members. Remove the variable, which etcd "
-                + "ignores. To require authentication, then run `etcdctl user add root` and `etcdctl auth enable`",
-            _ => null,
-        };
-
     /// <summary>Records a bootstrap before Raft starts, so that a restart in the middle of it continues it.</summary>
     public static void Prepare(EtcdMember member, AuthOptions options)
     {
@@ -45,22 +29,11 @@ internal static class RootAccount
     }
 
     /// <summary>Does what the root password setting requires, once the member has caught up.</summary>
-    /// <exception cref="MemberStartException">The member must not serve, or the password cannot be used.</exception>
+    /// <exception cref="MemberStartException">The password cannot be used.</exception>
     /// <exception cref="OperationCanceledException">The server was stopped first.</exception>
     public static async Task ApplyAsync(
         EtcdMember member, AuthOptions options, ILog log, CancellationToken cancellation)
     {
-        Markers markers = member.Environment.Files.Markers;
-
-        // An initial member that starts late may find the others in use. That is read first, because a write can also
-        // follow the moment at which another member enables authentication.
-        bool isNew = markers.Has(Marker.RootPending) && member.Store.CurrentRevision <= 1 && member.Lessor.Count == 0
-            && !member.V2.Store.View.HoldsKeys;
-        if (!member.Auth.View.IsEnabled && RefusalOfOpenCluster(options, isNew) is { } refusal)
-        {
-            throw new MemberStartException(refusal);
-        }
-
         string password = options.RootPassword!();
         if (password.Length > 0 || !options.IsRootPasswordForBootstrap)
         {
@@ -68,7 +41,7 @@ internal static class RootAccount
         }
 
         await DiskWait.LeaveServingThread();
-        markers.Delete(Marker.RootPending);
+        member.Environment.Files.Markers.Delete(Marker.RootPending);
     }
 
     /// <summary>
