@@ -99,6 +99,33 @@ public sealed class RestoredDataTests : IDisposable
     }
 
     [ExtendedFact]
+    public async Task The_restore_command_that_members_print_after_a_total_loss_works()
+    {
+        await using ProcessCluster cluster = await ProcessCluster.StartAsync(new()
+        {
+            Kinds = [NetcdServer.Tools, NetcdServer.Tools],
+            Arguments = _ => ["--backup-to", _files["backup"]],
+        });
+        EtcdProcess[] servers = [.. cluster.Members.Select(static member => member.Process)];
+        Ctl(servers[0], "put", "key", "value");
+        await Poll.UntilAsync("the backup", ProcessCluster.Patience, async () =>
+            (await _http.GetStringAsync(servers[0].ClientUrl + "/metrics")).Contains("\nnetcd_backup_revision 2"));
+        await Task.WhenAll(servers.Select(static server => server.KillAsync()));
+
+        foreach (EtcdProcess server in servers)
+        {
+            Directory.Delete(server.DataDirectory, recursive: true);
+            IOException refusal = await Assert.ThrowsAsync<IOException>(() => server.RestartAsync());
+            string command = refusal.Message.Split("run `etcdutl ")[1].Split('`')[0];
+            CommandResult restored = OwnUtl.Run(command.Replace("'", "").Split(' '));
+            Assert.True(restored.ExitCode == 0, restored.StderrText);
+        }
+
+        await Task.WhenAll(servers.Select(static server => server.RestartAsync()));
+        Assert.Contains("value", Ctl(servers[1], "get", "key"));
+    }
+
+    [ExtendedFact]
     public async Task A_removed_member_beside_the_backup_of_its_running_cluster_is_not_told_to_restore_it()
     {
         await using ProcessCluster cluster = await ProcessCluster.StartAsync(new()

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Netcd.Core.State.Auth;
+using Netcd.Core.State.Backend;
 using Netcd.Protocol.Errors;
 using Netcd.Server.Jwt;
 using Netcd.TestSupport;
@@ -174,13 +175,32 @@ public sealed class JwtTests : IDisposable
         Assert.True(tokens.TryFind(foreign, At(15, "new", since: 15), out _));
     }
 
+    [Fact]
+    public void Auth_revisions_count_only_within_the_history_that_issued_the_token()
+    {
+        JsonWebTokens tokens = Tokens($"jwt,sign-method=HS256,priv-key={Secret()}");
+        RestoreRecord byEtcd = new(0), raised = new(5000), kept = byEtcd with { HasEqualHashes = true };
+        tokens.TryIssue("", "alice", At(14, "hash", since: 3, byEtcd), out string before);
+        tokens.TryIssue("", "alice", At(14, "hash", since: 3, raised), out string after);
+
+        // These members have hashed the password themselves under etcd 3.4.
+        Assert.True(tokens.TryFind(before, At(14, "other salt", since: 3, byEtcd), out _));
+        Assert.True(tokens.TryFind(after, At(14, "other salt", since: 3, raised), out _));
+
+        foreach (RestoreRecord restore in (RestoreRecord[])[raised, kept])
+        {
+            Assert.True(tokens.TryFind(before, At(9, "hash", since: 3, restore), out _));
+            Assert.False(tokens.TryFind(before, At(9, "new", since: 9, restore), out _));
+        }
+    }
+
     /// <summary>Returns the users at a revision. With a hash, there is the user alice.</summary>
-    private static AuthView At(ulong revision, string? hash = null, ulong since = 0)
+    private static AuthView At(ulong revision, string? hash = null, ulong since = 0, RestoreRecord? restore = null)
     {
         var alice = new Protocol.Auth.User { Password = Google.Protobuf.ByteString.CopyFromUtf8(hash ?? "") };
         var user = new AuthUser(alice, new Dictionary<string, Protocol.Auth.Role>()) { PasswordRevision = since };
         Dictionary<string, AuthUser> users = hash is null ? [] : new() { ["alice"] = user };
-        return new(true, revision, UserTable.Empty.With(users.Keys, users));
+        return new(true, revision, UserTable.Empty.With(users.Keys, users)) { Restore = restore };
     }
 
     private static string Encoded(string text) => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(text));
