@@ -32,6 +32,14 @@ internal sealed record CallReport(IReadOnlyList<FailedAttempt> Attempts, bool Ma
         or RpcStatusCode.Unimplemented or RpcStatusCode.Unauthenticated || NeedsAnotherMember(e)
         || e.Message == MemberRefusals.NoLeader;
 
+    /// <summary>Returns whether access was denied. etcd reports a wrong login as an invalid argument.</summary>
+    public static bool IsDenial(RpcStatusCode code) =>
+        code is RpcStatusCode.PermissionDenied or RpcStatusCode.Unauthenticated or RpcStatusCode.InvalidArgument;
+
+    /// <summary>Returns whether a call failed because its connection did, and not with a server's status.</summary>
+    public static bool IsBrokenConnection(RpcException e) =>
+        e is { Code: RpcStatusCode.Unavailable, InnerException: not null };
+
     /// <summary>Returns whether a member rejected a call unread, for a reason that applies only to itself.</summary>
     public static bool NeedsAnotherMember(RpcException e) =>
         MemberRefusals.IsOwnFault(e.Message) || e.Message == EtcdError.NotSupportedForLearner.Message();

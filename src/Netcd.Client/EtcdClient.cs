@@ -113,8 +113,8 @@ public sealed partial class EtcdClient : IDisposable
     public ElectionClient Elections { get; }
 
     /// <summary>
-    /// Describes each mirror of this client and its views that has stopped, is denied access, or has a value which it
-    /// cannot read. A mirror is listed until it is up to date or disposed.
+    /// Describes each mirror of this client and its views that has not loaded, has stopped, is denied access, or has a
+    /// value which it cannot read. A mirror is listed until it is up to date or disposed.
     /// </summary>
     public IReadOnlyList<string> StaleMirrors => [.. MirrorProblems.Values];
 

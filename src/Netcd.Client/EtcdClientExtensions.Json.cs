@@ -89,7 +89,6 @@ public static partial class EtcdClientExtensions
     /// <param name="type">The metadata of the values, from a source-generated <c>JsonSerializerContext</c>.</param>
     /// <param name="cancellation">Cancels the initial read. Dispose the mirror to stop it later.</param>
     /// <exception cref="EtcdException">The initial read failed.</exception>
-    /// <exception cref="InvalidDataException">A value of the initial read is not valid JSON for the type.</exception>
     public static Task<EtcdMirror<T>> MirrorJsonAsync<T>(
         this IEtcdClient etcd, KeyRange range, JsonTypeInfo<T> type, CancellationToken cancellation = default) =>
         etcd.MirrorAsync(range, entry => entry.Value.ReadJson(type), cancellation);

@@ -115,15 +115,14 @@ public static partial class EtcdClientExtensions
             cancellation);
 
     /// <summary>
-    /// Keeps an up-to-date copy of a range in memory. The task completes once the whole range has been read.
+    /// Keeps an up-to-date copy of a range in memory. The task completes once the whole range has been read. A key
+    /// whose value cannot be converted is left out, and makes the mirror stale until it is corrected.
     /// </summary>
     /// <param name="etcd">The client.</param>
     /// <param name="range">The keys, for example <c>EtcdKeys.Prefix("settings/")</c>.</param>
     /// <param name="read">Converts an entry into the value that the mirror holds.</param>
     /// <param name="cancellation">Cancels the start. Dispose the result to stop it later.</param>
-    /// <exception cref="InvalidDataException">
-    /// <paramref name="read"/> threw during the initial read. The message names the key.
-    /// </exception>
+    /// <exception cref="EtcdException">The initial read failed.</exception>
     public static Task<EtcdMirror<T>> MirrorAsync<T>(this IEtcdClient etcd, KeyRange range, Func<EtcdEntry, T> read, CancellationToken cancellation = default) =>
         EtcdMirror<T>.StartAsync(etcd, range, read, cancellation);
 
@@ -143,6 +142,21 @@ public static partial class EtcdClientExtensions
     /// <inheritdoc cref="MirrorAsync{T}(IEtcdClient, KeyRange, Func{EtcdEntry, T}, CancellationToken)"/>
     public static Task<EtcdMirror<string>> MirrorAsync(this IEtcdClient etcd, KeyRange range, CancellationToken cancellation = default) =>
         etcd.MirrorAsync(range, static entry => entry.Value.ToString(), cancellation);
+
+    /// <summary>
+    /// Returns a mirror immediately, which connects in the background and keeps trying while the cluster is
+    /// unreachable. It is empty and stale until <see cref="EtcdMirror{T}.IsLoaded"/> is true.
+    /// </summary>
+    /// <param name="etcd">The client.</param>
+    /// <param name="range">The keys, for example <c>EtcdKeys.Prefix("settings/")</c>.</param>
+    /// <param name="read">Converts an entry into the value that the mirror holds.</param>
+    public static EtcdMirror<T> StartMirror<T>(this IEtcdClient etcd, KeyRange range, Func<EtcdEntry, T> read) =>
+        EtcdMirror<T>.Start(etcd, range, read);
+
+    /// <inheritdoc cref="EtcdKeys.StringIsOneKey"/>
+    [Obsolete(EtcdKeys.StringIsOneKey), EditorBrowsable(EditorBrowsableState.Never)]
+    public static EtcdMirror<T> StartMirror<T>(this IEtcdClient etcd, string key, Func<EtcdEntry, T> read) =>
+        etcd.StartMirror(KeyRange.One(key), read);
 
     /// <summary>
     /// Writes a key that exists for as long as this process runs. If the key is deleted, or expires during an outage,

@@ -10,9 +10,9 @@ using Netcd.Rpc;
 namespace Netcd.Client;
 
 /// <summary>
-/// An up-to-date copy of a key range, created by <c>MirrorAsync</c> or <c>MirrorJsonAsync</c>. It always shows a
-/// state that the cluster had, so a transaction appears as a whole. It is thread-safe, and reading it makes no call and
-/// takes no lock.
+/// An up-to-date copy of a key range, created by <c>MirrorAsync</c>, <c>MirrorJsonAsync</c> or <c>StartMirror</c>. It
+/// shows a state that the cluster had, so a transaction appears as a whole. It is thread-safe, and reading it makes no
+/// call and takes no lock.
 /// </summary>
 /// <remarks>
 /// Its keys are whole keys, including the prefix. A byte of a key that is not valid UTF-8 appears as the character
@@ -81,7 +81,13 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
     /// When a member last responded while it served the mirror's watch. It advances about twice a second, even if no
     /// key changes. If it is several seconds old, the copy may be stale.
     /// </summary>
-    public DateTimeOffset LastContact => _watch!.LastContact;
+    public DateTimeOffset LastContact => _watch?.LastContact ?? DateTimeOffset.MinValue;
+
+    /// <summary>
+    /// Whether the range has been read. Only a mirror that connects in the background starts without that, and it is
+    /// empty until then.
+    /// </summary>
+    public bool IsLoaded => _watch is not null;
 
     /// <summary>An immutable snapshot of the copy. Use it to read several keys consistently.</summary>
     public IReadOnlyDictionary<string, T> Current => _current;
@@ -118,13 +124,24 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
         SetProblem(null);
 
         // The task may have ended before it began to read this watch.
-        await _watch!.DisposeAsync().ConfigureAwait(false);
+        if (_watch is { } watch)
+        {
+            await watch.DisposeAsync().ConfigureAwait(false);
+        }
     }
 
     internal static async Task<EtcdMirror<T>> StartAsync(IEtcdClient etcd, KeyRange range, Func<EtcdEntry, T> read, CancellationToken cancellation)
     {
         var mirror = new EtcdMirror<T>(etcd, range, read);
         await mirror.LoadAsync(isFirst: true, cancellation).ConfigureAwait(false);
+        mirror.Completion = Task.Run(mirror.FollowAsync);
+        return mirror;
+    }
+
+    internal static EtcdMirror<T> Start(IEtcdClient etcd, KeyRange range, Func<EtcdEntry, T> read)
+    {
+        var mirror = new EtcdMirror<T>(etcd, range, read);
+        mirror.SetProblem($"The mirror of \"{range.Start}\" has not loaded yet.");
         mirror.Completion = Task.Run(mirror.FollowAsync);
         return mirror;
     }
@@ -149,7 +166,7 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
                 (long, int) version = versions[key] = VersionOf(entry);
                 bool isNew = _versions.GetValueOrDefault(key) != version;
                 hasChanged |= isNew;
-                if (isNew && TryRead(key, entry, isFirst, out T? value))
+                if (isNew && TryRead(key, entry, out T? value))
                 {
                     loaded[key] = value;
                     if (!isFirst)
@@ -180,7 +197,7 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
 
     private async Task FollowAsync()
     {
-        bool isOutdated = false;
+        bool isOutdated = !IsLoaded;
         EtcdException? denial = null;
         var pauseAfterDenial = new Backoff(TimeProvider.System, LongestPauseAfterDenial);
         while (!_stop.IsCancellationRequested)
@@ -218,7 +235,7 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
                 (isOutdated, _isInHandler) = (true, false);
                 await Task.Delay(Pause, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
-            catch (EtcdException e) when (IsDenial(e) && !_isInHandler)
+            catch (EtcdException e) when (CallReport.IsDenial(e.Code) && !_isInHandler)
             {
                 if (denial is null)
                 {
@@ -270,7 +287,7 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
                 }
 
                 _versions[key] = VersionOf(change.Entry);
-                if (TryRead(key, change.Entry, mustWork: false, out T? value))
+                if (TryRead(key, change.Entry, out T? value))
                 {
                     applied.Add(Written(next, key, value));
                     next[key] = value;
@@ -330,21 +347,13 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
     /// <summary>A running mirror also outlasts a rejected certificate, because certificates get renewed.</summary>
     private static bool MayRecover(EtcdException e) => e.IsTransient || e.Code == RpcStatusCode.Unavailable;
 
-    /// <summary>etcd reports a wrong password and a missing user as invalid arguments.</summary>
-    private static bool IsDenial(EtcdException e) =>
-        e.Code is RpcStatusCode.PermissionDenied or RpcStatusCode.Unauthenticated or RpcStatusCode.InvalidArgument;
-
-    private bool TryRead(string key, EtcdEntry entry, bool mustWork, [MaybeNullWhen(false)] out T value)
+    private bool TryRead(string key, EtcdEntry entry, [MaybeNullWhen(false)] out T value)
     {
         try
         {
             value = _read(entry);
             _unreadable.Remove(key);
             return true;
-        }
-        catch (Exception e) when (mustWork)
-        {
-            throw new InvalidDataException($"The value of \"{entry.Key}\" cannot be read: {e.Message}", e);
         }
         catch (Exception e)
         {

@@ -28,14 +28,18 @@ internal static class OrphanedWaiterCleanup
     /// <param name="revision">Its create revision.</param>
     /// <param name="cancellation">Gives up.</param>
     /// <exception cref="RpcException">It failed.</exception>
-    public static Task DeleteAsync(EtcdClient client, EtcdBytes key, long revision, CancellationToken cancellation) => client.Kv.TxnAsync(
+    public static Task<TxnResponse> DeleteAsync(
+        EtcdClient client, EtcdBytes key, long revision, CancellationToken cancellation) => client.Kv.TxnAsync(
         new TxnRequest { Compare = { Condition.CreateRevision(key, Compare.Types.CompareResult.Equal, revision) }, Success = { Operation.Delete(key) } },
         Repeat.IfLate,
         cancellation);
 
     /// <summary>Deletes the keys that a lease has released, and that a restore has brought back.</summary>
+    /// <param name="client">The client.</param>
+    /// <param name="lease">The lease.</param>
+    /// <param name="earlier">A revision that the cluster no longer has if it was restored.</param>
     /// <exception cref="RpcException">It failed.</exception>
-    public static async Task DeleteRestoredAsync(EtcdClient client, LeaseHandle lease)
+    public static async Task DeleteRestoredAsync(EtcdClient client, LeaseHandle lease, long earlier)
     {
         EtcdBytes ending = $"/{lease.Id:x}";
         LeaseTimeToLiveResponse attached =
@@ -55,11 +59,28 @@ internal static class OrphanedWaiterCleanup
             {
                 await DeleteAsync(client, key, pair.CreateRevision, lease.Lost).ConfigureAwait(false);
             }
-            else if (wasReleased is null && pair.Value.IsEmpty)
+            else if (wasReleased is null && pair.Value.IsEmpty
+                && !await HasRevisionAsync(client, key, earlier, lease.Lost).ConfigureAwait(false))
             {
                 // It may also be a lock that is held through another API, whose holder must learn of its end.
                 await lease.DisposeAsync().ConfigureAwait(false);
             }
+        }
+    }
+
+    /// <summary>Distinguishes a restore from a busy cluster and from a member that lags.</summary>
+    private static async Task<bool> HasRevisionAsync(
+        EtcdClient client, EtcdBytes key, long revision, CancellationToken cancellation)
+    {
+        try
+        {
+            var request = new RangeRequest { Key = key, Revision = revision, CountOnly = true };
+            await client.Kv.GetAsync(request, cancellation).ConfigureAwait(false);
+            return true;
+        }
+        catch (RpcException e) when (e.Code == RpcStatusCode.OutOfRange)
+        {
+            return false;
         }
     }
 

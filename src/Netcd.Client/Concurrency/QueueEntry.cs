@@ -53,7 +53,8 @@ internal sealed class QueueEntry
         {
             place = await CreateAsync(place, value, isShared, cancellation).ConfigureAwait(false);
             lease.Places.Track(key, place.Revision, place.DeleteIfDetachedAsync);
-            lease.OnReconnected ??= () => OrphanedWaiterCleanup.DeleteRestoredAsync(client, lease);
+            lease.Revisions.Note(place.Revision);
+            lease.OnRestored ??= earlier => OrphanedWaiterCleanup.DeleteRestoredAsync(client, lease, earlier);
         }
         catch (RpcException e) when (e.Code == RpcStatusCode.NotFound)
         {
@@ -196,7 +197,7 @@ internal sealed class QueueEntry
         return changed.Succeeded ? changed.Header : throw new LeaseLostException();
     }
 
-    /// <summary>Deletes the key. While no member is reachable, this continues in the background.</summary>
+    /// <summary>Deletes the key. During an outage or without access, this continues in the background.</summary>
     public async Task LeaveAsync()
     {
         _loss.End();
@@ -205,7 +206,8 @@ internal sealed class QueueEntry
             return;
         }
 
-        Task deletion = _client.Leases.CleanUpAsync(DeleteAsync);
+        // Renewals would keep the key for good. An entry without a revision may never have been permitted at all.
+        Task deletion = _client.Leases.CleanUpAsync(DeleteAsync, Revision > 0 ? _lease : null);
         await deletion.WaitAsync(_lease.Lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await (_lease.IsAbandoned ? Task.CompletedTask : deletion).ConfigureAwait(false);
     }
@@ -224,7 +226,9 @@ internal sealed class QueueEntry
         // Without a revision of its own, this entry may have read the key of the lease's next user.
         if (Revision > 0 || (revision > 0 && !_lease.Places.Has(Key)))
         {
-            await OrphanedWaiterCleanup.DeleteAsync(client, Key, revision, default).ConfigureAwait(false);
+            TxnResponse deleted =
+                await OrphanedWaiterCleanup.DeleteAsync(client, Key, revision, default).ConfigureAwait(false);
+            _lease.Revisions.Note(deleted.Header.Revision);
         }
     }
 

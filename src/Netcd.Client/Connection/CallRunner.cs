@@ -166,6 +166,7 @@ internal sealed class CallRunner : IDisposable
     /// <summary>Notes the failure of a stream that its owner will open again.</summary>
     public void Failed(Member member, string path, string token, RpcException failure)
     {
+        member.NoteEnd(failure);
         if (AuthTokenSource.CanRetry(_tokens, failure))
         {
             _tokens?.Refused(token);

@@ -25,6 +25,9 @@ internal sealed class Member(
     private long _lastMessage;
     private bool _isMute;
 
+    /// <summary>How many calls and streams have lost their connection since the last response.</summary>
+    private long _breaks;
+
     /// <summary>The endpoint's text.</summary>
     public string Name => endpoint.Text;
 
@@ -103,6 +106,11 @@ internal sealed class Member(
                 Evidence.Suspect();
             }
 
+            if (e is RpcException ended)
+            {
+                NoteEnd(ended);
+            }
+
             throw;
         }
         finally
@@ -124,7 +132,11 @@ internal sealed class Member(
         // A slow call is no sign of a lost connection while a stream still delivers messages.
         long last = Volatile.Read(ref _lastMessage);
         bool isStreaming = last != 0 && clock.GetElapsedTime(last) < 2 * Patience;
-        return _failures > 0 || (!isStreaming && (_isMute || IsSilent)) ? EtcdConnectionState.Disconnected
+
+        // A load balancer without a backend accepts connections and closes them. It also closes an idle one, once.
+        bool keepsBreaking = Volatile.Read(ref _breaks) > 1;
+        bool isUnresponsive = _isMute || IsSilent || keepsBreaking;
+        return _failures > 0 || (!isStreaming && isUnresponsive) ? EtcdConnectionState.Disconnected
             : WasReached ? EtcdConnectionState.Connected
             : EtcdConnectionState.Idle;
     }
@@ -136,9 +148,23 @@ internal sealed class Member(
         Succeeded();
     }
 
+    /// <summary>Records whether a call or stream ended with its connection or with a response.</summary>
+    public void NoteEnd(RpcException failure)
+    {
+        if (CallReport.IsBrokenConnection(failure))
+        {
+            Interlocked.Increment(ref _breaks);
+        }
+        else if (failure.InnerException is null)
+        {
+            Volatile.Write(ref _breaks, 0);
+        }
+    }
+
     /// <summary>It answered.</summary>
     public void Succeeded()
     {
+        Volatile.Write(ref _breaks, 0);
         if (_failures != 0 || !WasReached)
         {
             lock (_gate)

@@ -62,6 +62,7 @@ public sealed class RawStream : IAsyncDisposable
         }
         else if (CallReport.BlamesMember(failure))
         {
+            _member.NoteEnd(failure);
             _member.Evidence.Suspect();
         }
     }

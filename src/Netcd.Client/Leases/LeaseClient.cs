@@ -79,7 +79,9 @@ public sealed class LeaseClient
     /// Runs a cleanup that is safe to repeat. The task completes after the first attempt, and never fails. During an
     /// outage, further attempts follow in the background until the client is disposed.
     /// </summary>
-    internal async Task CleanUpAsync(Func<Task> cleanup)
+    /// <param name="cleanup">The cleanup.</param>
+    /// <param name="lease">A lease for whose lifetime a denied cleanup is retried too, or null.</param>
+    internal async Task CleanUpAsync(Func<Task> cleanup, LeaseHandle? lease = null)
     {
         if (!await TryAsync().ConfigureAwait(false))
         {
@@ -106,7 +108,14 @@ public sealed class LeaseClient
             catch (Exception e) when (
                 e is RpcException or OperationCanceledException or ObjectDisposedException or IOException)
             {
-                return e is not RpcException failure || _calls.IsFinal(failure);
+                if (e is not RpcException failure)
+                {
+                    return true;
+                }
+
+                bool isLeaseAlive = lease is { Lost.IsCancellationRequested: false };
+                bool awaitsAccess = isLeaseAlive && CallReport.IsDenial(failure.Code);
+                return !awaitsAccess && _calls.IsFinal(failure);
             }
         }
     }

@@ -41,8 +41,11 @@ public sealed class LeaseHandle : IAsyncDisposable
     /// <summary>Queues that this lease stands in.</summary>
     internal QueueKeyUsage Places { get; } = new();
 
-    /// <summary>A cleanup to run when a renewal may have reached a restored cluster.</summary>
-    internal Func<Task>? OnReconnected { get; set; }
+    /// <summary>The revisions that its renewals and queue keys have seen.</summary>
+    internal RevisionTrail Revisions { get; } = new();
+
+    /// <summary>A cleanup to run when the revision has jumped or fallen. It gets the revision before that.</summary>
+    internal Func<long, Task>? OnRestored { get; set; }
 
     /// <summary>Whether the lease was given up without word from the cluster, which may be unreachable.</summary>
     internal bool IsAbandoned => _lost.IsCancellationRequested && !_isGone;
@@ -148,9 +151,11 @@ public sealed class LeaseHandle : IAsyncDisposable
 
                     // A proxy keeps the stream open, so the term counts too.
                     (var before, peer) = (peer, (_stream.Openings, renewed.Header?.RaftTerm));
-                    if (before.Openings > 0 && peer != before && OnReconnected is { } cleanup)
+                    bool isReconnected = before.Openings > 0 && peer != before;
+                    if (Revisions.NoteRenewal(renewed.Header?.Revision ?? 0, isReconnected) is { } earlier
+                        && OnRestored is { } cleanup)
                     {
-                        _ = _leases.CleanUpAsync(cleanup);
+                        _ = _leases.CleanUpAsync(() => cleanup(earlier));
                     }
 
                     await Task.Delay(Timeouts.Clamp(granted) / 3, _clock, ended.Token).ConfigureAwait(false);

@@ -26,4 +26,79 @@ public sealed class ConnectionEventTests
 
         Assert.IsType<FormatException>(errors.First());
     }
+
+    [Fact]
+    public async Task Connections_that_are_accepted_and_closed_are_an_outage()
+    {
+        await using InMemoryEtcd etcd = await InMemoryEtcd.StartAsync();
+        await using EtcdClient direct = etcd.CreateClient();
+        var balancer = new Balancer();
+        await using var client = new EtcdClient(direct.Options with
+        {
+            RequestTimeout = null,
+            Dial = async (address, stop) => balancer.Accept(await direct.Options.Dial!(address, stop)),
+        });
+        await using EtcdWatch watch = await client.WatchAsync("key");
+
+        balancer.IsDown = true;
+        await Soon.TrueAsync(() => client.ConnectionState == EtcdConnectionState.Disconnected);
+
+        balancer.IsDown = false;
+        await Soon.TrueAsync(() => client.ConnectionState == EtcdConnectionState.Connected);
+    }
+
+    /// <summary>A load balancer that accepts connections and resets them while its backend is down.</summary>
+    private sealed class Balancer
+    {
+        public volatile bool IsDown;
+
+        public Stream Accept(Stream backend) => new Connection(this, backend);
+
+        private sealed class Connection(Balancer balancer, Stream backend) : Stream
+        {
+            private bool _isOpen;
+
+            public override bool CanRead => true;
+
+            public override bool CanWrite => true;
+
+            public override bool CanSeek => false;
+
+            public override long Length => throw new NotSupportedException();
+
+            public override long Position { get => Length; set => throw new NotSupportedException(); }
+
+            public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellation = default) =>
+                backend.ReadAsync(buffer, cancellation);
+
+            public override async ValueTask WriteAsync(
+                ReadOnlyMemory<byte> buffer, CancellationToken cancellation = default)
+            {
+                if (balancer.IsDown && _isOpen)
+                {
+                    throw new IOException("Connection reset by peer");
+                }
+
+                _isOpen = true;
+                await backend.WriteAsync(buffer, cancellation);
+                await backend.FlushAsync(cancellation);
+            }
+
+            public override void Flush() => backend.Flush();
+
+            public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+            public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+            public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+            public override void SetLength(long value) => throw new NotSupportedException();
+
+            protected override void Dispose(bool disposing)
+            {
+                backend.Dispose();
+                base.Dispose(disposing);
+            }
+        }
+    }
 }

@@ -1,3 +1,4 @@
+using Netcd.Client.Concurrency;
 using Netcd.Protocol.Auth;
 using Netcd.Rpc;
 using Netcd.Testing;
@@ -54,6 +55,21 @@ public sealed class LimitedUserTests : IAsyncLifetime
 
         await Soon.TrueAsync(() => mirror.Completion.IsCompleted || _app.StaleMirrors.Count == 0);
         Assert.Equal(("v", 1), (mirror.GetValueOrDefault("app/k"), _reports));
+    }
+
+    [Fact]
+    public async Task A_lock_that_is_released_without_access_is_freed_when_access_returns()
+    {
+        await using IEtcdSession session = await _app.OpenSessionAsync(TimeSpan.FromMinutes(10));
+        await _app.Leases.KeepAliveOnceAsync(session.LeaseId);
+        HeldLock held = await session.LockAsync("app/lock");
+
+        await _root.Auth.RevokeRoleAsync("app", "app");
+        await held.DisposeAsync();
+        await _root.Auth.GrantRoleAsync("app", "app");
+
+        await using HeldLock next = await Soon.Async(_root.LockAsync("app/lock"));
+        Assert.False(session.Lost.IsCancellationRequested);
     }
 
     [Fact]

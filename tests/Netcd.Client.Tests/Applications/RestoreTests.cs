@@ -1,4 +1,5 @@
 using Netcd.Client.Concurrency;
+using Netcd.Client.Leases;
 using Netcd.Rpc;
 using Netcd.Testing;
 using Netcd.TestSupport;
@@ -106,6 +107,7 @@ public sealed class RestoreTests : IAsyncLifetime
         await _direct.PutAsync(kept.Key, "", leased);
         await _direct.PutAsync(released.Key, "", leased);
         await _direct.PutAsync($"a-worker/{session.LeaseId:x}", "", leased);
+        await WriteAsync(_etcd, "after the backup", "", 3);
         await released.DisposeAsync();
         await using HeldLock? again = isHeldAgain ? await session.LockAsync("released") : null;
 
@@ -113,6 +115,38 @@ public sealed class RestoreTests : IAsyncLifetime
 
         await using HeldLock other = await Soon.Async(_direct.LockAsync("released"));
         Assert.Equal(2, (await _direct.Leases.TimeToLiveAsync(session.LeaseId, keys: true)).Keys.Count);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_lease_that_has_forgotten_its_locks_ends_only_after_a_restore(bool isRestored)
+    {
+        await using LeaseHandle lease = await _etcd.Leases.HoldAsync(15);
+        await _etcd.Leases.KeepAliveOnceAsync(lease.Id);
+        await _direct.Leases.GrantAsync(600, lease.Id);
+        await using EtcdClient original = _original.CreateClient();
+        EtcdClient next = isRestored ? _direct : original;
+        var leased = new PutOptions { LeaseId = lease.Id };
+        long written = await next.PutAsync($"a-worker/{lease.Id:x}", "", leased);
+        for (int i = 0; i <= 10_001; i++)
+        {
+            lease.Places.Track($"order-{i}", written, static () => Task.CompletedTask);
+        }
+
+        // Both clusters get far ahead of the last renewal, but only a restore compacts the revisions before.
+        await (await _etcd.Locks.AcquireAsync("lock", lease)).DisposeAsync();
+        await Task.WhenAll(Enumerable.Range(0, 1100).Select(_ => next.PutAsync("busy", "")));
+        await (isRestored ? next.Kv.CompactAsync(await next.PutAsync("busy", "")) : Task.CompletedTask);
+
+        // The cleanup deletes this key after it has examined the other one.
+        EtcdBytes released = $"released/{lease.Id:x}";
+        lease.Places.Track(released, await next.PutAsync(released, "", leased), static () => Task.CompletedTask);
+        await using EtcdWatch deletion = await next.WatchAsync(released);
+        await (isRestored ? RestoreAsync() : DisconnectAsync());
+
+        await Soon.Async(deletion.FirstAsync().AsTask());
+        Assert.Equal(isRestored, lease.Lost.IsCancellationRequested);
     }
 
     [Fact]

@@ -149,6 +149,21 @@ public sealed partial class SlipTests : IAsyncLifetime
         });
     }
 
+    [Fact]
+    public async Task A_mirror_starts_without_an_unreadable_value_and_is_stale_until_it_is_corrected()
+    {
+        await _etcd.CommitAsync(new EtcdTransaction().Put("p/tea", "3").Put("p/coffee", "3,50"));
+
+        await using EtcdMirror<int> mirror =
+            await _etcd.MirrorAsync(EtcdKeys.Prefix("p/"), static entry => int.Parse(entry.Value));
+
+        Assert.Equal(["p/tea"], mirror.Keys);
+        Assert.Contains("p/coffee", Assert.Single(_etcd.StaleMirrors));
+        Assert.Contains("p/coffee", Assert.Single(_errors));
+        await _etcd.PutAsync("p/coffee", "4");
+        await Soon.TrueAsync(() => mirror.Count == 2 && _etcd.StaleMirrors.Count == 0);
+    }
+
     [Theory]
     [InlineData("http://shop:hunter2@127.0.0.1:1")]
     [InlineData("shop:hunter2@127.0.0.1:1")]
