@@ -7,6 +7,7 @@ using Microsoft.Extensions.Options;
 using Netcd.Client;
 using Netcd.Extensions.Clients;
 using Netcd.Extensions.Configuration;
+using Netcd.Extensions.Leaders;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
@@ -69,27 +70,26 @@ public static class EtcdClientServiceExtensions
             }
         }
 
-        if (services.All(static service => service.ServiceType != typeof(ClientRegistration)))
-        {
-            // This comes first, because other hosted services may read their options when they are constructed.
-            services.Insert(0, ServiceDescriptor.Singleton<IHostedService>(
-                provider => ConfigurationLog.Create(services, provider)));
-        }
-
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, ConfigurationLog>());
         services.AddSingleton(added);
         services.AddKeyedSingleton(added.Key, (provider, _) =>
             FindReplacement(services, added.Key) ?? Create(provider, added.Name, configure));
         services.AddKeyedSingleton<IEtcdClient>(added.Key, (provider, _) => provider.GetRequiredKeyedService<EtcdClient>(added.Key));
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, ClientStartCheck>());
         services.AddKeyedSingleton(added.Name, (provider, _) => new EtcdHealthCheck(
-            provider.GetRequiredKeyedService<IEtcdClient>(added.Key),
-            () => new ConnectionSources(provider.GetService<IConfiguration>(), added.Name)
-                .FindFailure(provider.GetServices<ClientRegistration>().Select(static client => client.Name))));
+            provider.GetRequiredKeyedService<IEtcdClient>(added.Key), () => FindProblem(provider, added)));
         services.AddHealthChecks();
         services.AddOptions<HealthCheckServiceOptions>().Configure<IOptionsMonitor<EtcdHealthCheckOptions>>(
             (all, options) => all.Registrations.Add(EtcdHealthCheck.Describe(added.Name, options.Get(added.Name))));
         return services;
     }
+
+    /// <summary>Returns why settings or an election that depend on a client do not work, or null.</summary>
+    private static string? FindProblem(IServiceProvider services, ClientRegistration client) =>
+        new ConnectionSources(services.GetService<IConfiguration>(), client.Name)
+            .FindFailure(services.GetServices<ClientRegistration>().Select(static other => other.Name))
+        ?? services.GetServices<ElectionStatus>().Where(election => election.ClientName == client.Key)
+            .Select(static election => election.Denial).FirstOrDefault(static denial => denial is not null);
 
     /// <summary>
     /// Returns a view of the instance that a test registered as <see cref="IEtcdClient"/>, so that code that asks for

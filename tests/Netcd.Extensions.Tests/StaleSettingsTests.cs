@@ -44,13 +44,13 @@ public sealed class StaleSettingsTests : IAsyncLifetime
 
         await LoseDataAsync();
 
-        await UntilAsync(host, HealthStatus.Degraded, "lost its data");
+        await host.UntilAsync(HealthStatus.Degraded, "lost its data");
         Assert.Equal("EUR", Setting(host, "Currency"));
         Assert.Contains("EUR", File.ReadAllText(Copy));
         await Soon.TrueAsync(() => _log.Has("Warning The configuration \"shop/\" has no keys"), _log.ToString);
 
         await _etcd.PutAsync("shop/Size", "2");
-        await UntilAsync(host, HealthStatus.Healthy);
+        await host.UntilAsync(HealthStatus.Healthy);
         Assert.Equal(("2", null), (Setting(host, "Size"), Setting(host, "Currency")));
         Assert.Contains("EUR", File.ReadAllText(Assert.Single(Directory.GetFiles(_folder.Path, "*.revision-2"))));
     }
@@ -67,7 +67,7 @@ public sealed class StaleSettingsTests : IAsyncLifetime
         using IHost host = await StartAsync(Copied("shop/"));
 
         Assert.Equal("EUR", Setting(host, "Currency"));
-        await UntilAsync(host, HealthStatus.Degraded, "lost its data");
+        await host.UntilAsync(HealthStatus.Degraded, "lost its data");
     }
 
     [Theory]
@@ -94,7 +94,7 @@ public sealed class StaleSettingsTests : IAsyncLifetime
 
         // Windows cannot open and replace a file at the same time, so the test waits without opening it.
         await Soon.TrueAsync(() => Setting(host, "Currency") is null && new FileInfo(Copy).Length < length);
-        await UntilAsync(host, HealthStatus.Healthy);
+        await host.UntilAsync(HealthStatus.Healthy);
         Assert.DoesNotContain("EUR", File.ReadAllText(Copy));
     }
 
@@ -118,9 +118,9 @@ public sealed class StaleSettingsTests : IAsyncLifetime
         Assert.Contains("belongs to another", refusal.Message);
         using IHost host = await StartAsync(Offline("shop/"));
         Assert.Equal("EUR", Setting(host, "Currency"));
-        await UntilAsync(host, HealthStatus.Degraded, "starts with the copy");
+        await host.UntilAsync(HealthStatus.Degraded, "starts with the copy");
         wire.Mend();
-        await UntilAsync(host, HealthStatus.Healthy);
+        await host.UntilAsync(HealthStatus.Healthy);
 
         Action<IConfigurationBuilder> Offline(string prefix) => builder => builder.AddEtcd(prefix, options =>
         {
@@ -175,9 +175,9 @@ public sealed class StaleSettingsTests : IAsyncLifetime
 
         await Soon.TrueAsync(() => _log.Has("shop.json"));
         Assert.DoesNotContain("hunter2", _log.ToString());
-        await UntilAsync(host, HealthStatus.Degraded, "line 1");
+        await host.UntilAsync(HealthStatus.Degraded, "line 1");
         await _etcd.PutAsync("shop.json", "{}");
-        await UntilAsync(host, HealthStatus.Healthy);
+        await host.UntilAsync(HealthStatus.Healthy);
     }
 
     [Fact]
@@ -187,11 +187,11 @@ public sealed class StaleSettingsTests : IAsyncLifetime
 
         await _etcd.PutAsync("shop/CURRENCY", "USD");
 
-        await UntilAsync(host, HealthStatus.Degraded, "\"shop/CURRENCY\" and \"shop/Currency\"");
+        await host.UntilAsync(HealthStatus.Degraded, "\"shop/CURRENCY\" and \"shop/Currency\"");
         Assert.Equal("USD", Setting(host, "Currency"));
         await Soon.TrueAsync(() => _log.Has("shop/CURRENCY"));
         await _etcd.DeleteAsync("shop/Currency");
-        await UntilAsync(host, HealthStatus.Healthy);
+        await host.UntilAsync(HealthStatus.Healthy);
     }
 
     [Fact]
@@ -202,15 +202,15 @@ public sealed class StaleSettingsTests : IAsyncLifetime
         await using EtcdMirror<int> mirror = await view.MirrorAsync(EtcdKeys.All, static e => int.Parse(e.Value));
 
         await view.PutAsync("tea", "ten");
-        await UntilAsync(host, HealthStatus.Degraded, "\"tea\"");
+        await host.UntilAsync(HealthStatus.Degraded, "\"tea\"");
         Assert.True(_log.Has("\"tea\""), _log.ToString());
         await view.PutAsync("tea", "10");
-        await UntilAsync(host, HealthStatus.Healthy);
+        await host.UntilAsync(HealthStatus.Healthy);
 
         await view.PutAsync("tea", "ten");
-        await UntilAsync(host, HealthStatus.Degraded);
+        await host.UntilAsync(HealthStatus.Degraded);
         await mirror.DisposeAsync();
-        await UntilAsync(host, HealthStatus.Healthy);
+        await host.UntilAsync(HealthStatus.Healthy);
     }
 
     [Theory]
@@ -233,17 +233,6 @@ public sealed class StaleSettingsTests : IAsyncLifetime
     private static void Patient(EtcdConfigurationOptions options) => options.StartTimeout = TimeSpan.FromMinutes(1);
 
     private static string? Setting(IHost host, string key) => host.Services.GetRequiredService<IConfiguration>()[key];
-
-    private static async Task UntilAsync(IHost host, HealthStatus status, string description = "")
-    {
-        HealthCheckService health = host.Services.GetRequiredService<HealthCheckService>();
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        while ((await health.CheckHealthAsync(timeout.Token)).Entries["etcd"] is var check
-            && (check.Status != status || !$"{check.Description}".Contains(description)))
-        {
-            await Task.Delay(10, timeout.Token);
-        }
-    }
 
     private Action<IConfigurationBuilder> Copied(string prefix) => builder => builder.AddEtcd(prefix, options =>
     {

@@ -5,11 +5,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
-using Microsoft.Extensions.Primitives;
 using Netcd.Client;
 using Netcd.Embedded;
-using Netcd.Extensions.Configuration;
 using Netcd.Extensions.Tests.Support;
 using Netcd.Processes;
 using Netcd.Protocol.Auth;
@@ -18,7 +15,7 @@ using Netcd.TestSupport;
 
 namespace Netcd.Extensions.Tests;
 
-/// <summary>Applications start with an embedded member, with invalid settings, or as a limited user.</summary>
+/// <summary>Applications start with an embedded member, or as a limited user.</summary>
 public sealed class StartupTests : IDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
@@ -26,8 +23,6 @@ public sealed class StartupTests : IDisposable
     private readonly TempFolder _folder = new();
 
     private EmbeddedEtcdOptions Member => new() { DataDirectory = _folder["data"] };
-
-    private string Copy => File.ReadAllText(_folder["copy.json"]);
 
     public void Dispose() => _folder.Dispose();
 
@@ -87,59 +82,6 @@ public sealed class StartupTests : IDisposable
         }
     }
 
-    [Fact]
-    public async Task A_restart_does_not_save_a_value_that_was_rejected()
-    {
-        await using var etcd = await InMemoryEtcd.StartAsync();
-        await using EtcdClient client = etcd.CreateClient(Patient);
-        await client.PutAsync("app/Limit", "1");
-        using (ConfigurationRoot first = Load())
-        using (ChangeToken.OnChange(first.GetReloadToken, () => first.GetValue<int>("Limit")))
-        {
-            await client.PutAsync("app/Limit", "ten");
-            await Soon.TrueAsync(() => File.Exists(_folder["copy.json.rejected"]));
-        }
-
-        await client.PutAsync("app/Other", "unrelated");
-        Load().Dispose();
-        Assert.DoesNotContain("ten", Copy);
-
-        await client.PutAsync("app/Limit", "10");
-        Load().Dispose();
-        Assert.Contains("10", Copy);
-        Assert.False(File.Exists(_folder["copy.json.rejected"]));
-
-        ConfigurationRoot Load() =>
-            (ConfigurationRoot)new ConfigurationBuilder().AddEtcd("app/", WithCopy(etcd)).Build();
-    }
-
-    [Fact]
-    public async Task A_change_between_two_runs_is_used_and_saved_only_if_it_is_valid()
-    {
-        await using var etcd = await InMemoryEtcd.StartAsync();
-        await using EtcdClient client = etcd.CreateClient(Patient);
-        await RunWithAsync("1");
-
-        Assert.Equal(1, await RunWithAsync("-5"));
-        Assert.DoesNotContain("-5", Copy);
-
-        await RunWithAsync("7");
-        Assert.Contains("7", Copy);
-
-        async Task<int> RunWithAsync(string limit)
-        {
-            await client.PutAsync("app/Limit", limit);
-            HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-            builder.Configuration.AddEtcd("app/", WithCopy(etcd));
-            builder.Services.AddEtcdClient().AddSingleton<IEtcdClient>(client)
-                .AddOptions<Limits>().Bind(builder.Configuration).Validate(o => o.Limit > 0).ValidateOnStart();
-            using IHost host = builder.Build();
-            await host.StartAsync();
-            await host.StopAsync();
-            return host.Services.GetRequiredService<IOptions<Limits>>().Value.Limit;
-        }
-    }
-
     [Theory]
     [InlineData("3.5")]
     [InlineData("3.7")]
@@ -190,15 +132,55 @@ public sealed class StartupTests : IDisposable
         await Soon.TrueAsync(() => settings["Limit"] == "1");
     }
 
-    private Action<EtcdConfigurationOptions> WithCopy(InMemoryEtcd etcd) => options =>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_election_that_is_denied_degrades_the_check_until_it_is_permitted(bool hasOtherLeader)
     {
-        options.Client = () => etcd.CreateClient(Patient);
-        options.LastGoodCopy = _folder["copy.json"];
-        options.StartTimeout = Timeout;
-    };
+        await using var etcd = await InMemoryEtcd.StartAsync(options: new() { RootPassword = "secret" });
+        await using EtcdClient root = etcd.CreateClient(Patient);
+        await using IAsyncDisposable? other = hasOtherLeader ? await root.LockAsync("reports") : null;
+        await root.Auth.AddUserAsync("app", "secret");
+        await using EtcdClient app = etcd.CreateClient(Patient with { User = "app", Password = "secret" });
+        using IHost host = Hosts.Build(
+            s => s.AddEtcdClient().AddSingleton<IEtcdClient>(app).AddLeaderElected<Reports>("reports"), null);
+        await host.StartAsync();
 
-    private sealed class Limits
+        await host.UntilAsync(HealthStatus.Degraded, "\"reports/\"");
+        await root.Auth.GrantRoleAsync("app", "root");
+        await host.UntilAsync(HealthStatus.Healthy);
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_host_starts_without_the_cluster_and_reports_its_mirror_until_it_has_loaded()
     {
-        public int Limit { get; set; }
+        await using var etcd = await InMemoryEtcd.StartAsync(options: new() { RootPassword = "secret" });
+        await using EtcdClient root = etcd.CreateClient(Patient);
+        await root.PutAsync("prices/tea", "3");
+        await root.Auth.AddUserAsync("app", "secret");
+        await using EtcdClient app = etcd.CreateClient(Patient with { User = "app", Password = "secret" });
+        await etcd.Members[0].StopAsync();
+        using IHost host = Hosts.Build(
+            services => services.AddEtcdClient().AddSingleton<IEtcdClient>(app)
+                .AddEtcdMirror(EtcdKeys.Prefix("prices/"), static entry => int.Parse(entry.Value)),
+            null);
+
+        await Soon.Async(host.StartAsync());
+
+        Assert.Contains("has not loaded", Assert.Single(app.StaleMirrors));
+        EtcdMirror<int> prices = host.Services.GetRequiredService<EtcdMirror<int>>();
+        await etcd.Members[0].RestartAsync();
+        await host.UntilAsync(HealthStatus.Degraded, "prices/");
+        Assert.False(prices.IsLoaded);
+
+        await root.Auth.GrantRoleAsync("app", "root");
+        await host.UntilAsync(HealthStatus.Healthy);
+        Assert.Equal((true, 3), (prices.IsLoaded, prices["prices/tea"]));
+    }
+
+    private sealed class Reports : BackgroundService
+    {
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.CompletedTask;
     }
 }

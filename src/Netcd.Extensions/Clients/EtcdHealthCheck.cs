@@ -8,9 +8,10 @@ namespace Netcd.Extensions.Clients;
 
 /// <summary>
 /// Checks that the cluster has a leader, responds to this client and has no alarm. A full database is only degraded,
-/// because reads still work and restarting the application would not help. So are stale settings and mirrors.
+/// because reads still work and restarting the application would not help. So are stale settings and mirrors, and
+/// elections that are denied access.
 /// </summary>
-internal sealed class EtcdHealthCheck(IEtcdClient etcd, Func<string?> findSettingsFailure) : IHealthCheck
+internal sealed class EtcdHealthCheck(IEtcdClient etcd, Func<string?> findProblem) : IHealthCheck
 {
     private static readonly AsyncLocal<bool> IsProbing = new();
 
@@ -32,7 +33,7 @@ internal sealed class EtcdHealthCheck(IEtcdClient etcd, Func<string?> findSettin
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
         HealthCheckResult cluster = await CheckClusterAsync(context, cancellationToken).ConfigureAwait(false);
-        string? stale = findSettingsFailure() ?? (etcd is EtcdClient { StaleMirrors: [var first, ..] } ? first : null);
+        string? stale = findProblem() ?? (etcd is EtcdClient { StaleMirrors: [var first, ..] } ? first : null);
         return cluster.Status == HealthStatus.Healthy && stale is not null
             ? HealthCheckResult.Degraded(stale)
             : cluster;

@@ -1,18 +1,14 @@
 namespace Netcd.Extensions.Configuration;
 
-/// <summary>Decides when the settings of a source replace its last good copy. Thread-safe.</summary>
+/// <summary>Writes the last good copy of a source, and reports failures as problems. Thread-safe.</summary>
 /// <param name="copy">The file.</param>
 /// <param name="source">The source.</param>
 /// <param name="problems">Receives the reasons for which the copy is not written.</param>
 internal sealed class CopyWriter(LastGoodCopy copy, EtcdConfigurationSource source, ProblemReports problems)
     : IDisposable
 {
-    /// <summary>How long a host that does not report its start must survive before its settings are saved.</summary>
-    private static readonly TimeSpan TrialPeriod = TimeSpan.FromSeconds(10);
-
     private readonly Lock _gate = new();
     private SettingsSnapshot? _current;
-    private Timer? _trial;
     private bool _isDisposed;
 
     /// <summary>Records the settings in use. Earlier ones are no longer saved.</summary>
@@ -20,56 +16,16 @@ internal sealed class CopyWriter(LastGoodCopy copy, EtcdConfigurationSource sour
     {
         lock (_gate)
         {
-            EndTrial();
             _current = settings;
         }
     }
 
-    /// <summary>Saves the settings from startup, when no listener exists yet that could have rejected them.</summary>
-    /// <param name="settings">The settings.</param>
-    /// <param name="confirm">Called if a host has not reported its start within the trial period.</param>
-    public void SaveFromStartup(SettingsSnapshot settings, Action confirm)
+    /// <summary>Writes the settings to the copy, if they are still in use.</summary>
+    public void Save(SettingsSnapshot settings) => Write(() =>
     {
-        if (source.IsOfHost && copy.DiffersFrom(settings))
-        {
-            lock (_gate)
-            {
-                _trial = _isDisposed ? null : new Timer(_ => confirm(), null, TrialPeriod, Timeout.InfiniteTimeSpan);
-            }
-        }
-        else
-        {
-            Save(settings, isAccepted: true);
-        }
-    }
-
-    /// <summary>Ends the trial period, and returns the settings that were waiting for its end, or null.</summary>
-    public SettingsSnapshot? EndTrial()
-    {
-        lock (_gate)
-        {
-            SettingsSnapshot? waiting = _trial is null ? null : _current;
-            _trial?.Dispose();
-            _trial = null;
-            return waiting;
-        }
-    }
-
-    /// <summary>Writes the settings to the copy, or records their rejection, if they are still in use.</summary>
-    public void Save(SettingsSnapshot settings, bool isAccepted, bool isByOptions = false) => Write(() =>
-    {
-        if (!ReferenceEquals(settings, _current))
-        {
-            return;
-        }
-
-        if (isAccepted)
+        if (ReferenceEquals(settings, _current))
         {
             copy.Write(settings);
-        }
-        else
-        {
-            copy.Reject(settings, isByOptions);
         }
     });
 
@@ -92,7 +48,6 @@ internal sealed class CopyWriter(LastGoodCopy copy, EtcdConfigurationSource sour
         lock (_gate)
         {
             _isDisposed = true;
-            EndTrial();
         }
     }
 

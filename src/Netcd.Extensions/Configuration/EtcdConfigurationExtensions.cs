@@ -19,7 +19,7 @@ public static class EtcdConfigurationExtensions
     /// The connection settings are invalid, or another source has the same last good copy.
     /// </exception>
     /// <exception cref="InvalidDataException">
-    /// When the configuration is loaded, the settings cannot be read in time and there is no fallback.
+    /// When the configuration is loaded, the settings cannot be read in time or are invalid, and there is no fallback.
     /// </exception>
     public static IConfigurationBuilder AddEtcd(this IConfigurationBuilder builder, string prefix, Action<EtcdConfigurationOptions>? configure = null) =>
         builder.Add(EtcdConfigurationSource.Create(builder, prefix.Length == 0 || prefix[^1] is '/' or ':' ? prefix : prefix + "/", isFile: false, configure));

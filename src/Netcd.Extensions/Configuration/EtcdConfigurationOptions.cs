@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Configuration;
 using Netcd.Client;
 
 namespace Netcd.Extensions.Configuration;
@@ -29,10 +30,20 @@ public sealed class EtcdConfigurationOptions
 
     /// <summary>
     /// The path of a file that keeps a copy of the settings, or null. The application starts with this copy if the
-    /// cluster is unreachable or its settings are invalid. The file contains any secrets in the settings, so on Unix
-    /// only its owner can read it. Each source needs its own file.
+    /// settings cannot be read, are lost or fail <see cref="Validate"/>. The file contains any secrets in the settings,
+    /// so on Unix only its owner can read it. Each source needs its own file.
     /// </summary>
     public string? LastGoodCopy { get; set; }
+
+    /// <summary>
+    /// Receives the whole configuration as it would be with this source's new settings, and throws if that is invalid.
+    /// Such settings are neither applied nor saved. If this is null, all settings apply, as those of a JSON file do.
+    /// </summary>
+    /// <remarks>
+    /// It is called on any thread for each change, and for the first load, which sees only the sources that have been
+    /// loaded before this one. The exception's message is not reported, because it may quote a secret.
+    /// </remarks>
+    public Action<IConfiguration>? Validate { get; set; }
 
     /// <summary>
     /// Called on any thread for a problem that does not stop the application, such as a start from the copy, an invalid

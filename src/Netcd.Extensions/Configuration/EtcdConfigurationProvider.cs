@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Configuration;
 using Netcd.Client;
 using Netcd.Extensions.Clients;
 
@@ -8,12 +9,13 @@ namespace Netcd.Extensions.Configuration;
 /// Each <see cref="Load"/> starts a new mirror and cancels the previous one. A new mirror includes every write that has
 /// completed, and a canceled one applies nothing, so the settings never return to an older state after a reload.
 /// </remarks>
-internal sealed class EtcdConfigurationProvider : CheckedConfigurationProvider, IDisposable
+internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDisposable
 {
     private readonly EtcdConfigurationSource _source;
     private readonly EtcdConfigurationOptions _options;
     private readonly LastGoodCopy? _copy;
     private readonly CopyWriter? _writer;
+    private readonly SettingsValidator? _validator;
     private readonly Lock _gate = new();
     private IEtcdClient? _etcd;
     private SettingsSnapshot? _current;
@@ -25,16 +27,14 @@ internal sealed class EtcdConfigurationProvider : CheckedConfigurationProvider, 
     private Func<EtcdClientOptions, EtcdClientOptions> _credentials = static options => options;
     private bool _isDisposed;
 
-    /// <summary>Whether the application has the copy instead of the current settings, which it rejects.</summary>
-    private volatile bool _usesCopy;
-
     private volatile string _lastFailure = "";
     private volatile string? _staleness;
-    private volatile string? _rejection;
+    private volatile string? _listenerFailure;
 
-    public EtcdConfigurationProvider(EtcdConfigurationSource source)
+    public EtcdConfigurationProvider(EtcdConfigurationSource source, SettingsValidator? validator)
     {
         _source = source;
+        _validator = validator;
         _options = source.Options;
         _copy = _options.LastGoodCopy is { } path ? new LastGoodCopy(path, source) : null;
         Problems = new ProblemReports(_options.OnProblem);
@@ -45,7 +45,7 @@ internal sealed class EtcdConfigurationProvider : CheckedConfigurationProvider, 
     public ProblemReports Problems { get; }
 
     /// <summary>The reason why the settings do not follow the cluster, or null.</summary>
-    public string? Failure => _staleness ?? _rejection;
+    public string? Failure => _staleness ?? _listenerFailure;
 
     /// <summary>The source that this provider reads.</summary>
     public EtcdConfigurationSource Source => _source;
@@ -76,31 +76,8 @@ internal sealed class EtcdConfigurationProvider : CheckedConfigurationProvider, 
         lock (_gate)
         {
             (IEtcdClient? previous, _etcd, _credentials) = (_etcd, null, credentials);
-            if (_following is { IsCancellationRequested: false })
-            {
-                Restart(isAwaited: false);
-            }
-
+            ReadAgain();
             _ = previous is null ? null : CloseAsync(previous);
-        }
-    }
-
-    /// <summary>Checks the settings against the application's options, now and at every change.</summary>
-    public void CheckWith(IReadOnlyList<Action> binders)
-    {
-        Binders = binders;
-        if (_current is { } settings && (_usesCopy || FindError(settings) is not null))
-        {
-            Apply(settings, isStartup: true, isOutdated: () => _isDisposed || !ReferenceEquals(settings, _current));
-        }
-    }
-
-    /// <summary>Saves the settings from startup, if the running application accepts them.</summary>
-    public void Confirm()
-    {
-        if (_writer?.EndTrial() is { } settings)
-        {
-            _writer.Save(settings, Announce(null));
         }
     }
 
@@ -111,6 +88,7 @@ internal sealed class EtcdConfigurationProvider : CheckedConfigurationProvider, 
         {
             _isDisposed = true;
             _writer?.Dispose();
+            _validator?.Dispose();
             _loaded?.TrySetResult();
             _following?.Cancel();
             if (_etcd is { } etcd)
@@ -133,6 +111,18 @@ internal sealed class EtcdConfigurationProvider : CheckedConfigurationProvider, 
         catch (Exception e)
         {
             Problems.Add($"{Subject} could not dispose its client: {e.Message}");
+        }
+    }
+
+    /// <summary>Replaces the mirror, if the provider still follows the cluster.</summary>
+    private void ReadAgain()
+    {
+        lock (_gate)
+        {
+            if (_following is { IsCancellationRequested: false })
+            {
+                Restart(isAwaited: false);
+            }
         }
     }
 
@@ -269,26 +259,34 @@ internal sealed class EtcdConfigurationProvider : CheckedConfigurationProvider, 
     /// <exception cref="InvalidDataException">The keys are not valid settings.</exception>
     private string? Update(IEtcdClient etcd, SettingsSnapshot next, long revision, bool isFirst, CancellationToken stop)
     {
-        if ((_current ?? _copy?.TryRead()) is { } known
-            && SettingsHistory.Check(etcd, _source.Range, known, next, revision, !isFirst, stop) is var history
-            && history != Continuity.Continuous)
+        SettingsSnapshot? known = _current ?? _copy?.TryRead();
+        Continuity history = known is null
+            ? Continuity.Continuous
+            : SettingsHistory.Check(etcd, _source.Range, known, next, revision, !isFirst, stop);
+        if (history == Continuity.Broken && next.Entries.Count == 0)
         {
-            if (history == Continuity.Broken && next.Entries.Count == 0)
+            lock (_gate)
             {
-                lock (_gate)
-                {
-                    Data = _current is null ? _source.Convert(known.Entries) : Data;
-                }
-
-                return $"{Subject} has no keys, although nothing deleted them, so the cluster may have lost its data. "
-                    + "The application keeps its previous settings until a key is written. To run without them, "
-                    + (_copy is null ? "restart it." : $"delete {_copy.FilePath} and restart it.");
+                Data = _current is null ? _source.Convert(known!.Entries) : Data;
             }
 
-            _writer?.SetAside();
+            return $"{Subject} has no keys, although nothing deleted them, so the cluster may have lost its data. "
+                + "The application keeps its previous settings until a key is written. To run without them, "
+                + (_copy is null ? "restart it." : $"delete {_copy.FilePath} and restart it.");
         }
 
-        Apply(next, _current is null, () => stop.IsCancellationRequested || (isFirst && next.Matches(_current)));
+        Dictionary<string, string?> settings = _source.Convert(next.Entries);
+        if (!(isFirst && next.Matches(_current)))
+        {
+            Validate(settings, known);
+            if (history != Continuity.Continuous)
+            {
+                _writer?.SetAside();
+            }
+
+            Apply(next, settings, stop);
+        }
+
         return next.Conflict is { } conflict ? $"{Subject} {conflict}" : null;
     }
 
@@ -310,45 +308,33 @@ internal sealed class EtcdConfigurationProvider : CheckedConfigurationProvider, 
         }
     }
 
-    /// <summary>Makes a snapshot the current settings. If it is rejected at startup, the copy stands in.</summary>
-    /// <exception cref="InvalidDataException">The keys are not valid settings.</exception>
-    private void Apply(SettingsSnapshot settings, bool isStartup, Func<bool> isOutdated)
+    /// <exception cref="InvalidDataException">The application rejects the settings.</exception>
+    private void Validate(Dictionary<string, string?> settings, SettingsSnapshot? known)
     {
-        string? invalid = FindError(settings);
-        bool mayUseCopy = isStartup || _usesCopy;
-        string? error = invalid ?? (mayUseCopy ? _copy?.FindRejection(settings, Binders.Count > 0) : null);
-        SettingsSnapshot? good =
-            error is not null && mayUseCopy && _copy?.TryRead() is { } copy && FindError(copy) is null ? copy : null;
+        // The retry may be called inside another source's lock, so it must not wait for this one's.
+        if (_validator?.FindError(settings, () => ThreadPool.QueueUserWorkItem(_ => ReadAgain())) is { } error)
+        {
+            Dictionary<string, string?> good = known is { Entries.Count: > 0 } ? _source.Convert(known.Entries) : [];
+            throw new InvalidDataException($"Validate threw {SettingsError.Describe(error, good, settings)}.");
+        }
+    }
+
+    /// <summary>Makes the settings current, notifies the listeners and replaces the last good copy.</summary>
+    private void Apply(SettingsSnapshot snapshot, Dictionary<string, string?> settings, CancellationToken stop)
+    {
+        IDictionary<string, string?> before;
         lock (_gate)
         {
-            if (isOutdated())
+            if (stop.IsCancellationRequested)
             {
                 return;
             }
 
-            Data = _source.Convert((good ?? settings).Entries);
-            (_current, _usesCopy) = (settings, good is not null);
-            _writer?.OnApplied(settings);
+            (before, Data, _current) = (Data, settings, snapshot);
+            _writer?.OnApplied(snapshot);
         }
 
-        bool isAccepted = Announce(error, good is null ? "" : $" It uses {_copy!.FilePath} until you correct that.");
-        if (isAccepted && isStartup)
-        {
-            _writer?.SaveFromStartup(settings, Confirm);
-        }
-        else
-        {
-            _writer?.Save(settings, isAccepted, isByOptions: invalid is not null);
-        }
-    }
-
-    private string? FindError(SettingsSnapshot settings) => Binders.Count == 0 ? null : FindError(
-        _source.Convert(settings.Entries),
-        _copy?.TryRead() is { Entries.Count: > 0 } copy ? _source.Convert(copy.Entries).Keys : Data.Keys);
-
-    /// <summary>Notifies the listeners, and returns whether the application accepts the current settings.</summary>
-    private bool Announce(string? error, string consequence = "")
-    {
+        string? failure = null;
         try
         {
             OnReload();
@@ -356,18 +342,15 @@ internal sealed class EtcdConfigurationProvider : CheckedConfigurationProvider, 
         catch (Exception e)
         {
             // A listener such as IOptionsMonitor could not bind a value. As with a JSON file, the value stays in the
-            // configuration and later changes still arrive. It is not saved as the last good copy.
-            error ??= e.GetBaseException().Message;
+            // configuration and later changes still arrive.
+            failure = $"{Subject} has changed, and a listener threw {SettingsError.Describe(e, before, settings)}.";
         }
 
-        string? problem = _rejection = error is null
-            ? null
-            : $"{Subject} has a change that the application rejects: {error.TrimEnd('.')}.{consequence}";
-        if (problem is not null)
+        _writer?.Save(snapshot);
+        _listenerFailure = failure;
+        if (failure is not null)
         {
-            Problems.Add(problem);
+            Problems.Add(failure);
         }
-
-        return problem is null;
     }
 }

@@ -14,8 +14,8 @@ internal sealed record EtcdConfigurationSource(
     string Key, bool IsFile, EtcdConfigurationOptions Options,
     Func<Func<EtcdClientOptions, EtcdClientOptions>, IEtcdClient> Connect) : IConfigurationSource
 {
-    /// <summary>Whether the builder is of the kind that hosts use, whose services check the settings later.</summary>
-    public bool IsOfHost { get; private init; }
+    /// <summary>The provider that was built last, or null.</summary>
+    public IConfigurationProvider? Provider { get; private set; }
 
     /// <summary>A sentence to add to the error if the cluster cannot be reached, or an empty string.</summary>
     public string Advice { get; private init; } = "";
@@ -52,12 +52,12 @@ internal sealed record EtcdConfigurationSource(
             key, isFile, options, connection is null ? _ => options.Client!() : ConnectTo(builder, options, connection))
         {
             Connection = connection,
-            IsOfHost = builder is IConfigurationManager,
             Advice = options.Client is null ? EmbeddedMember.Advice(builder) : "",
         };
     }
 
-    public IConfigurationProvider Build(IConfigurationBuilder builder) => new EtcdConfigurationProvider(this);
+    public IConfigurationProvider Build(IConfigurationBuilder builder) => Provider = new EtcdConfigurationProvider(
+        this, Options.Validate is { } validate ? new SettingsValidator(validate, new(builder, this)) : null);
 
     /// <summary>Turns keys and values into settings.</summary>
     /// <exception cref="InvalidDataException">The file is missing or invalid.</exception>
@@ -75,17 +75,11 @@ internal sealed record EtcdConfigurationSource(
         }
 
         // What comes from etcd does not tell where etcd is, and would be read twice.
-        var others = new ConfigurationBuilder();
-        builder.Properties.ToList().ForEach(others.Properties.Add);
-        foreach (IConfigurationSource source in builder.Sources.Where(static s => s is not EtcdConfigurationSource))
+        IConfigurationRoot soFar = LocalSources.Load(builder);
+        using (soFar as IDisposable)
         {
-            // Disposing this temporary configuration must not dispose one that the application still needs.
-            others.Add(source is ChainedConfigurationSource { Configuration: { } chained }
-                ? new ChainedConfigurationSource { Configuration = chained }
-                : source);
+            return ClientSettings.Read(soFar, name);
         }
-
-        return ReadAhead(others, name);
     }
 
     private static Func<Func<EtcdClientOptions, EtcdClientOptions>, IEtcdClient> ConnectTo(
@@ -98,38 +92,5 @@ internal sealed record EtcdConfigurationSource(
         var embedded = mayBeEmbedded ? EmbeddedMember.Find(builder) : null;
         return change => embedded?.Invoke(change(options), given.StartTimeout)
             ?? ClientSettings.CreateClient(change(options), name);
-    }
-
-    /// <summary>Reads the client's settings from sources that the application's own build will load again.</summary>
-    private static EtcdClientOptions ReadAhead(ConfigurationBuilder builder, string name)
-    {
-        // Loading a stream source consumes its stream, so each build gets a copy.
-        var contents = new Dictionary<StreamConfigurationSource, byte[]>();
-        foreach (StreamConfigurationSource source in builder.Sources.OfType<StreamConfigurationSource>())
-        {
-            using var copy = new MemoryStream();
-            using (source.Stream)
-            {
-                source.Stream?.CopyTo(copy);
-            }
-
-            source.Stream = new MemoryStream(contents[source] = copy.ToArray());
-        }
-
-        try
-        {
-            IConfigurationRoot soFar = builder.Build();
-            using (soFar as IDisposable)
-            {
-                return ClientSettings.Read(soFar, name);
-            }
-        }
-        finally
-        {
-            foreach ((StreamConfigurationSource source, byte[] content) in contents)
-            {
-                source.Stream = new MemoryStream(content);
-            }
-        }
     }
 }

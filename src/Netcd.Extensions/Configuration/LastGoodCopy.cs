@@ -11,9 +11,6 @@ internal sealed partial class LastGoodCopy(string path, EtcdConfigurationSource 
     /// <summary>The file.</summary>
     public string FilePath => _path;
 
-    /// <summary>The file with the settings that the application has rejected since this copy was written.</summary>
-    public string RejectedPath => _path + ".rejected";
-
     /// <summary>The namespace of the source's client, or null if it is unknown.</summary>
     public string? Namespace { get; set; } = source.Connection?.Namespace.ToString();
 
@@ -30,7 +27,7 @@ internal sealed partial class LastGoodCopy(string path, EtcdConfigurationSource 
     public SettingsSnapshot? Read() => Own(Parse(_path));
 
     /// <summary>Returns the copy, or null if there is no usable one.</summary>
-    public SettingsSnapshot? TryRead() => TryRead(_path);
+    public SettingsSnapshot? TryRead() => TryParse(_path) is { } found && IsOwn(found) ? Own(found) : null;
 
     /// <summary>Replaces it.</summary>
     /// <exception cref="IOException">It cannot be written.</exception>
@@ -40,7 +37,6 @@ internal sealed partial class LastGoodCopy(string path, EtcdConfigurationSource 
     {
         Own(TryParse(_path));
         Replace(_path, settings);
-        File.Delete(RejectedPath);
     }
 
     /// <summary>Saves the copy under a name that later settings do not replace.</summary>
@@ -57,40 +53,6 @@ internal sealed partial class LastGoodCopy(string path, EtcdConfigurationSource 
         Replace(target, settings);
         return target;
     }
-
-    /// <summary>Records settings that the application has rejected, so that its next run knows.</summary>
-    /// <inheritdoc cref="Write" path="/exception"/>
-    public void Reject(SettingsSnapshot settings, bool isByOptions)
-    {
-        // The earliest record has the fewest unrelated changes.
-        if (!IsRejected(settings))
-        {
-            Replace(RejectedPath, settings, isByOptions);
-        }
-    }
-
-    /// <summary>Describes the recorded rejection that still applies to the settings, or returns null.</summary>
-    /// <param name="settings">The settings.</param>
-    /// <param name="optionsAccept">
-    /// Whether the application's options accept them now, as those of a newer version may. That overrules only a
-    /// rejection by the options, because other listeners cannot be asked.
-    /// </param>
-    public string? FindRejection(SettingsSnapshot settings, bool optionsAccept) =>
-        IsRejected(settings) && !(optionsAccept && TryParse(RejectedPath) is { IsRejectedByOptions: true })
-            ? $"It is recorded in {RejectedPath}. If it is valid now, delete that file and restart."
-            : null;
-
-    /// <summary>Returns whether there is a usable copy with other settings.</summary>
-    public bool DiffersFrom(SettingsSnapshot settings) => TryRead() is { } good && Differences(good, settings).Any();
-
-    private bool IsRejected(SettingsSnapshot settings) =>
-        TryRead() is { } good && TryRead(RejectedPath) is { } rejected
-        && Differences(good, rejected).ToArray() is [_, ..] suspects
-        && !Differences(rejected, settings).Intersect(suspects).Any();
-
-    private static IEnumerable<string> Differences(SettingsSnapshot one, SettingsSnapshot other) =>
-        one.Entries.Keys.Union(other.Entries.Keys)
-            .Where(key => one.Entries.GetValueOrDefault(key) != other.Entries.GetValueOrDefault(key));
 
     private static Content? Parse(string file)
     {
@@ -121,8 +83,6 @@ internal sealed partial class LastGoodCopy(string path, EtcdConfigurationSource 
         }
     }
 
-    private SettingsSnapshot? TryRead(string file) => TryParse(file) is { } found && IsOwn(found) ? Own(found) : null;
-
     private SettingsSnapshot? Own(Content? content) =>
         content is null ? null
         : IsOwn(content) ? new SettingsSnapshot(content.Entries, content.Revision)
@@ -135,7 +95,7 @@ internal sealed partial class LastGoodCopy(string path, EtcdConfigurationSource 
         && content.Entries.Keys.All(
             key => source.IsFile ? key == source.Key : key.StartsWith(source.Key, StringComparison.Ordinal));
 
-    private void Replace(string target, SettingsSnapshot settings, bool isRejectedByOptions = false)
+    private void Replace(string target, SettingsSnapshot settings)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
 
@@ -152,7 +112,7 @@ internal sealed partial class LastGoodCopy(string path, EtcdConfigurationSource 
             using (var file = new FileStream(next, options))
             {
                 var sorted = settings.Entries.OrderBy(static entry => entry.Key, StringComparer.Ordinal).ToDictionary();
-                var content = new Content(source.Key, Namespace, settings.Revision, sorted, isRejectedByOptions);
+                var content = new Content(source.Key, Namespace, settings.Revision, sorted);
                 JsonSerializer.Serialize(file, content, Json.Default.Content);
                 file.Flush(flushToDisk: true);
             }
@@ -165,12 +125,7 @@ internal sealed partial class LastGoodCopy(string path, EtcdConfigurationSource 
         }
     }
 
-    private sealed record Content(
-        string? Source,
-        string? Namespace,
-        long Revision,
-        Dictionary<string, string> Entries,
-        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool IsRejectedByOptions = false);
+    private sealed record Content(string? Source, string? Namespace, long Revision, Dictionary<string, string> Entries);
 
     [JsonSourceGenerationOptions(WriteIndented = true)]
     [JsonSerializable(typeof(Content))]

@@ -6,16 +6,21 @@ using Microsoft.Extensions.Logging;
 using Netcd.Client;
 using Netcd.Client.Concurrency;
 using Netcd.Extensions.Clients;
+using Netcd.Rpc;
 
 namespace Netcd.Extensions.Leaders;
 
 /// <summary>Campaigns for as long as the host runs, and runs the service while this process is the leader.</summary>
 internal sealed partial class LeaderElectedHost<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService>(
-    IServiceProvider services, string name, LeaderElectionOptions options, ILogger<TService> log) : BackgroundService
+    IServiceProvider services, string name, LeaderElectionOptions options, ElectionStatus status,
+    ILogger<TService> log) : BackgroundService
     where TService : class, IHostedService
 {
     private static readonly TimeSpan PauseWithoutCluster = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestPause = TimeSpan.FromDays(1);
+
+    /// <summary>A campaign that lasts this long has been admitted, and waits for another leader.</summary>
+    private static readonly TimeSpan AdmissionTime = TimeSpan.FromSeconds(2);
 
     private readonly IEtcdClient _etcd = ClientRegistration.Find(services, options.ClientName);
 
@@ -38,6 +43,13 @@ internal sealed partial class LeaderElectedHost<[DynamicallyAccessedMembers(Dyna
             }
             catch (EtcdException e)
             {
+                if (e.Code is RpcStatusCode.PermissionDenied or RpcStatusCode.Unauthenticated
+                    or RpcStatusCode.InvalidArgument)
+                {
+                    status.Denial = $"This process cannot take part in the election \"{name}\", which needs the "
+                        + $"permission to read and write the prefix \"{name}/\": {e.Message}";
+                }
+
                 LogNoElection(name, e.Message);
                 pause = PauseWithoutCluster;
             }
@@ -55,7 +67,13 @@ internal sealed partial class LeaderElectedHost<[DynamicallyAccessedMembers(Dyna
         {
             // A canceled campaign first tries to delete its key, which ending the session does too.
             Task<Leadership> campaign = session.CampaignAsync(name, options.Identity, stopping);
-            _ = HostShutdown.ObserveAsync(campaign);
+            await HostShutdown.ObserveAsync(campaign).WaitAsync(AdmissionTime, stopping)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!campaign.IsFaulted)
+            {
+                status.Denial = null;
+            }
+
             Leadership leadership = await campaign.WaitAsync(stopping).ConfigureAwait(false);
             LogElected(name);
             using var end = CancellationTokenSource.CreateLinkedTokenSource(stopping);

@@ -36,6 +36,8 @@ public static class LeaderElectionServiceExtensions
         services.TryAddScoped<LeadershipScope>();
         services.TryAddScoped(static scope => scope.GetRequiredService<LeadershipScope>().Leadership
             ?? throw new InvalidOperationException("Only services added with AddLeaderElected have a Leadership."));
-        return services.AddSingleton<IHostedService>(provider => ActivatorUtilities.CreateInstance<LeaderElectedHost<TService>>(provider, name, options));
+        var status = new ElectionStatus(options.ClientName);
+        return services.AddSingleton(status).AddSingleton<IHostedService>(provider =>
+            ActivatorUtilities.CreateInstance<LeaderElectedHost<TService>>(provider, name, options, status));
     }
 }

@@ -64,8 +64,21 @@ internal static class Examples
 
     public static void Configuration(WebApplicationBuilder builder)
     {
-        builder.Configuration.AddEtcd("shop/", options => options.LastGoodCopy = "/var/lib/shop/settings.json");
+        builder.Configuration.AddEtcd("shop/", options =>
+        {
+            options.LastGoodCopy = "/var/lib/shop/settings.json";
+            options.Validate = next =>
+            {
+                ShopOptions shop = next.GetSection("Shop").Get<ShopOptions>() ?? new();
+                ArgumentOutOfRangeException.ThrowIfLessThan(shop.Batch, 1);
+            };
+        });
         builder.Services.Configure<ShopOptions>(builder.Configuration.GetSection("Shop"));
+    }
+
+    public static void Mirror(WebApplicationBuilder builder)
+    {
+        builder.Services.AddEtcdMirror(EtcdKeys.Prefix("prices/"), entry => int.Parse(entry.Value));
     }
 
     public static async Task HoldAsync(IEtcdClient etcd)
@@ -87,7 +100,10 @@ internal static class Examples
 
     private static Task WriteInvoicesAsync(CancellationToken cancellation) => Task.Delay(0, cancellation);
 
-    private sealed class ShopOptions;
+    private sealed class ShopOptions
+    {
+        public int Batch { get; set; } = 10;
+    }
 
     private sealed class Reports(IEtcdClient etcd, Leadership leadership) : BackgroundService
     {

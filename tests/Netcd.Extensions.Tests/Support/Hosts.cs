@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -19,5 +20,22 @@ internal static class Hosts
 
         add(builder.Services);
         return builder.Build();
+    }
+
+    /// <summary>Waits until the health check has a status and mentions a text. Returns its description.</summary>
+    public static async Task<string> UntilAsync(this IHost host, HealthStatus status, string description = "")
+    {
+        HealthCheckService health = host.Services.GetRequiredService<HealthCheckService>();
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        while (true)
+        {
+            HealthReportEntry check = (await health.CheckHealthAsync(timeout.Token)).Entries["etcd"];
+            if (check.Status == status && $"{check.Description}".Contains(description))
+            {
+                return $"{check.Description}";
+            }
+
+            await Task.Delay(10, timeout.Token);
+        }
     }
 }
