@@ -58,6 +58,34 @@ internal sealed class RevisionScan(EtcdClient client, bool isNetcd)
         }
     }
 
+    /// <summary>
+    /// Returns the value with which a key entered a scan, or null if it had none. A watch does not deliver that value,
+    /// although a compaction keeps it. Call this after the scan.
+    /// </summary>
+    /// <param name="key">The key.</param>
+    /// <param name="from">The revision from which the scan was asked to read.</param>
+    /// <param name="cancellation">Cancels the read.</param>
+    /// <exception cref="Rpc.RpcException">The cluster does not respond.</exception>
+    public async Task<KeyValue?> ReadInitialAsync(EtcdBytes key, long from, CancellationToken cancellation)
+    {
+        long first = Math.Max(from, CompactedAt);
+        if (first <= 1)
+        {
+            return null;
+        }
+
+        try
+        {
+            var request = new RangeRequest { Key = key, Revision = first };
+            return (await client.Kv.GetAsync(request, cancellation)).Kvs.FirstOrDefault(kv => kv.ModRevision < first);
+        }
+        catch (Rpc.RpcException e) when (e.Code == Rpc.RpcStatusCode.OutOfRange)
+        {
+            // Another compaction has followed the scan.
+            return null;
+        }
+    }
+
     private async Task<bool> FollowAsync(WatchCreateRequest request, long until, Func<Event, bool> take, CancellationToken cancellation)
     {
         var progress = new WatchProgress();

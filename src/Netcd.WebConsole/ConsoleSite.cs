@@ -124,7 +124,7 @@ internal sealed class ConsoleSite(ConsoleSettings settings) : IAsyncDisposable
             ("DELETE", "keys") => PrefixCalls.DeleteAsync(exchange, viewer),
             ("GET", "export") => InTurnAsync(exchange, viewer, PrefixCalls.ExportAsync),
             ("GET", "key") => KeyCalls.ReadAsync(exchange, viewer),
-            ("PUT", "key") => KeyCalls.WriteAsync(exchange, viewer),
+            ("PUT", "key") => KeyCalls.WriteAsync(exchange, viewer, settings.MaxRequestBytes),
             ("DELETE", "key") => KeyCalls.DeleteAsync(exchange, viewer),
             ("POST", "decode") => InTurnAsync(exchange, viewer, KeyCalls.DecodeAsync),
             ("GET", "search") => InTurnAsync(exchange, viewer, KeyCalls.SearchAsync),
@@ -136,7 +136,7 @@ internal sealed class ConsoleSite(ConsoleSettings settings) : IAsyncDisposable
             ("GET", "load") => InTurnAsync(exchange, viewer, LiveCalls.LoadAsync),
             ("GET", "lease") => InTurnAsync(exchange, viewer, LiveCalls.LeaseAsync),
             ("GET", "users") => InTurnAsync(exchange, viewer, UserList.ReadAsync),
-            ("GET", "watch") => KeyCalls.WatchAsync(exchange, viewer),
+            ("GET", "watch") => KeyCalls.WatchAsync(exchange, viewer, settings.Stopping),
             _ => throw ConsoleException.NotFound($"Unknown API call: {exchange.Method} {call}.", "docs/reference/console.md lists the calls."),
         };
     }

@@ -47,6 +47,7 @@ public sealed class VerdictTests
 
         Assert.Contains($"--take-over-from={members[0].Id},{members[1].Id}.", next, StringComparison.Ordinal);
         Assert.Contains(price, next, StringComparison.Ordinal);
+        Assert.Matches("First try to bring the missing members back.* last resort.*--take-over-from", next);
     }
 
     [Fact]

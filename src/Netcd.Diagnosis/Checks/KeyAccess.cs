@@ -15,28 +15,14 @@ internal sealed class KeyAccess
         Comparer<ByteString>.Create(static (a, b) => a.Span.SequenceCompareTo(b.Span));
 
     /// <summary>The readable keys as sorted ranges that do not touch. A null end means the end of all keys.</summary>
-    private readonly List<(ByteString Start, ByteString? End)> _readable = [];
+    private readonly List<(ByteString Start, ByteString? End)> _readable;
 
     /// <summary>Creates the access that a set of permissions grants.</summary>
     public KeyAccess(IReadOnlyList<Permission> permissions)
     {
-        CanWrite = permissions.Any(static p => p.PermType != Permission.Types.Type.Read);
-        Grants =
-        [
-            .. permissions.Where(static p => p.PermType != Permission.Types.Type.Write)
-                .OrderBy(static p => p.Key, KeyOrder).Select(static p => new KeyRange(p.Key, p.RangeEnd)).Distinct(),
-        ];
-        foreach ((ByteString start, ByteString? end) in Grants.Select(BoundsOf))
-        {
-            if (_readable is not [.., var last] || (last.End is not null && KeyOrder.Compare(last.End, start) < 0))
-            {
-                _readable.Add((start, end));
-            }
-            else if (EndsBefore(last.End, end))
-            {
-                _readable[^1] = (last.Start, end);
-            }
-        }
+        Grants = RangesWithout(Permission.Types.Type.Write, permissions);
+        _readable = Merge(Grants);
+        Writable = Merge(RangesWithout(Permission.Types.Type.Read, permissions));
     }
 
     /// <summary>The access of everyone while authentication is disabled.</summary>
@@ -61,7 +47,10 @@ internal sealed class KeyAccess
     public bool IsRoot { get; private init; }
 
     /// <summary>Whether the viewer may write at least one key.</summary>
-    public bool CanWrite { get; }
+    public bool CanWrite => Writable.Count > 0;
+
+    /// <summary>The writable keys as sorted ranges that do not touch. A null end means the end of all keys.</summary>
+    public IReadOnlyList<(ByteString Start, ByteString? End)> Writable { get; }
 
     /// <summary>The ranges that may be read, as they were granted, ordered by their first key.</summary>
     public IReadOnlyList<KeyRange> Grants { get; }
@@ -95,6 +84,30 @@ internal sealed class KeyAccess
         Within(KeyRange.Prefix(prefix)) is var parts && (parts.Count > 0 || (prefix.IsEmpty && !NeedsLogin))
             ? parts
             : [KeyRange.Prefix(prefix)];
+
+    private static KeyRange[] RangesWithout(Permission.Types.Type type, IReadOnlyList<Permission> permissions) =>
+    [
+        .. permissions.Where(p => p.PermType != type)
+            .OrderBy(static p => p.Key, KeyOrder).Select(static p => new KeyRange(p.Key, p.RangeEnd)).Distinct(),
+    ];
+
+    private static List<(ByteString Start, ByteString? End)> Merge(IReadOnlyList<KeyRange> sorted)
+    {
+        List<(ByteString Start, ByteString? End)> merged = [];
+        foreach ((ByteString start, ByteString? end) in sorted.Select(BoundsOf))
+        {
+            if (merged is not [.., var last] || (last.End is not null && KeyOrder.Compare(last.End, start) < 0))
+            {
+                merged.Add((start, end));
+            }
+            else if (EndsBefore(last.End, end))
+            {
+                merged[^1] = (last.Start, end);
+            }
+        }
+
+        return merged;
+    }
 
     private static bool EndsBefore(ByteString? a, ByteString? b) =>
         a is not null && (b is null || KeyOrder.Compare(a, b) < 0);

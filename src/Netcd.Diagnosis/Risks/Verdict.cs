@@ -148,7 +148,9 @@ internal sealed record Verdict(string State, string Sentence, NextStep? Next)
                 + "Make sure first that those members are stopped, and not only cut off.";
         return restart with
         {
-            Text = $"{restart.Text} If that is not possible, restart every remaining netcd member with "
+            Text = $"{restart.Text} First try to bring the missing members back with their data: start their machines "
+                + "and services, and repair the network between the members. A takeover is the last resort, because it "
+                + "can lose writes. Only if those members cannot return, restart every remaining netcd member with "
                 + $"--take-over-from={lost}. {price}",
         };
     }

@@ -50,8 +50,8 @@ internal sealed class MemberGuard : RpcInterceptor, IDisposable
     internal CallAdmission Admission { get; }
 
     /// <summary>Whether a gRPC client has a watch or a similar call open over TCP.</summary>
-    internal bool HasLastingClients =>
-        _open.Any(static call => call.RemoteAddress is not null && CallKinds.IsEndless(call.Method.Name));
+    internal bool HasLastingClients => _open.Any(static call =>
+        call.RemoteAddress is not null && CallKinds.IsEndless(call.Method.Name) && !ClientAddress.IsConsole(call));
 
     /// <inheritdoc/>
     public override void OnStarted(RpcCall call)

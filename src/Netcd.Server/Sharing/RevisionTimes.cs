@@ -33,7 +33,12 @@ internal sealed class RevisionTimes(Func<long> currentRevision, MemberTasks task
                 return null;
             }
 
-            Update();
+            // A note for each call would soon displace the old ones.
+            if (revision > _notes[^1].Revision)
+            {
+                Update();
+            }
+
             int index = _notes.BinarySearch(new(revision, 0), ByRevision);
             index = index < 0 ? ~index : index;
             return index == 0 || index == _notes.Count ? null : clock.GetUtcNow() - AgeOf(_notes[index]);

@@ -269,6 +269,7 @@ public sealed class EtcdServer : IAsyncDisposable
 
         _listeners.ClientHttp.Close();
         _listeners.ConsoleHttp.Close();
+        await _api.EndLiveViewsAsync();
         _guard.Dispose();
         Member.V2.Store.Watches.Close();
         await _listeners.Clients.StopAsync(drain);

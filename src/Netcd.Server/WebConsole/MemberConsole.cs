@@ -19,6 +19,7 @@ namespace Netcd.Server.WebConsole;
 internal sealed class MemberConsole : IAsyncDisposable
 {
     private readonly ConsoleSite _site;
+    private readonly CancellationTokenSource _stopping = new();
 
     /// <summary>Puts it together.</summary>
     /// <param name="member">The member.</param>
@@ -32,6 +33,9 @@ internal sealed class MemberConsole : IAsyncDisposable
     {
         // The name stands for the connection; no network knows it.
         var strangers = new EtcdClientOptions { Endpoints = [$"http://{ClientAddress.ConsoleHost}"], Dial = (_, _) => dialAsync(null) };
+
+        // Only the member's own limit applies, because that is the one which an error names.
+        strangers = strangers with { MaxSendBytes = int.MaxValue };
         var insight = new MemberInsight(calls, member.Auth, member.Watches, sharing);
         _site = new ConsoleSite(new ConsoleSettings(strangers)
         {
@@ -43,6 +47,8 @@ internal sealed class MemberConsole : IAsyncDisposable
             Version = member.Members.Release.ToString(),
             Netcd = BuildInfo.Netcd,
             ClusterId = MemberIds.ToText(member.ClusterId),
+            MaxRequestBytes = options.Limits.MaxRequestBytes,
+            Stopping = _stopping.Token,
         });
         var access = new ConsoleAccess(options, () => insight.AsksForUsers);
         Handler = new ConsoleHandler(_site, options.Tls.Client.ClientCertAuth, access, dialAsync);
@@ -61,6 +67,13 @@ internal sealed class MemberConsole : IAsyncDisposable
     /// <summary>Answers at the client port.</summary>
     public ConsoleHandler Handler { get; }
 
+    /// <summary>Ends the live views, for which the listeners would otherwise wait.</summary>
+    public Task EndLiveViewsAsync() => _stopping.CancelAsync();
+
     /// <inheritdoc/>
-    public ValueTask DisposeAsync() => _site.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await _site.DisposeAsync();
+        _stopping.Dispose();
+    }
 }

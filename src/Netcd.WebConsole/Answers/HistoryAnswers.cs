@@ -78,8 +78,12 @@ internal sealed record DeletedKey(byte[] Key, long DeletedAt, byte[]? LastValue)
 /// <param name="Lease">Lease of the key, hexadecimal; null: none.</param>
 internal sealed record WatchEventAnswer(long Revision, string Kind, byte[] Key, byte[]? Value, byte[]? Previous, string? Lease) : IAnswer
 {
+    /// <summary>The approximate time of the change in Unix milliseconds, or null if it is unknown.</summary>
+    public long? At { get; init; }
+
     /// <inheritdoc/>
-    public void WriteTo(Utf8JsonWriter json) => json.Put("revision", Revision).Put("kind", Kind).Put("key", Key).Put("value", Value).Put("previous", Previous).Put("lease", Lease);
+    public void WriteTo(Utf8JsonWriter json) => json.Put("revision", Revision).Put("kind", Kind).Put("key", Key)
+        .Put("value", Value).Put("previous", Previous).Put("lease", Lease).Put("at", At);
 }
 
 /// <summary>A watch that cannot begin where it was asked to.</summary>

@@ -12,6 +12,9 @@ namespace Netcd.WebConsole.Answers;
 /// <param name="Server">Who answers.</param>
 internal sealed record SessionAnswer(bool AuthEnabled, string? User, bool NeedsLogin, bool ReadOnly, bool CanWrite, ServerAnswer Server) : IAnswer
 {
+    /// <summary>The keys that the user's roles permit to write.</summary>
+    public IReadOnlyList<RangeAnswer> Writable { get; init; } = [];
+
     /// <inheritdoc/>
     public void WriteTo(Utf8JsonWriter json) => json
         .Put("authEnabled", AuthEnabled)
@@ -19,7 +22,17 @@ internal sealed record SessionAnswer(bool AuthEnabled, string? User, bool NeedsL
         .Put("needsLogin", NeedsLogin)
         .Put("readOnly", ReadOnly)
         .Put("canWrite", CanWrite)
+        .Put("writable", Writable)
         .Put("server", Server);
+}
+
+/// <summary>A range of keys.</summary>
+/// <param name="Start">The first key.</param>
+/// <param name="End">The key after the range, or null if it has no end.</param>
+internal sealed record RangeAnswer(byte[] Start, byte[]? End) : IAnswer
+{
+    /// <inheritdoc/>
+    public void WriteTo(Utf8JsonWriter json) => json.Put("start", Start).Put("end", End);
 }
 
 /// <summary>The server behind the console.</summary>

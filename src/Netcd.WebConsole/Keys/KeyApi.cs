@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Netcd.Client;
 using Netcd.Client.Kv;
+using Netcd.Protocol.Errors;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
 using Netcd.Restoring;
@@ -51,7 +52,7 @@ internal sealed class KeyApi(Viewer viewer)
     /// <returns>The revision; null: the key is not as expected.</returns>
     /// <exception cref="ConsoleException">The request makes no sense.</exception>
     /// <exception cref="RpcException">The cluster does not answer, or the key is not for this user.</exception>
-    public async Task<long?> WriteAsync(PutKeyRequest request, CancellationToken cancellation)
+    public async Task<long?> WriteAsync(PutKeyRequest request, ulong? maxRequestBytes, CancellationToken cancellation)
     {
         if (request.Key is not { Length: > 0 } key)
         {
@@ -71,8 +72,30 @@ internal sealed class KeyApi(Viewer viewer)
             && current.Lease == lease;
         RequestOp put = Operation.Put(key, request.Value ?? [], keepsLease ? 0 : lease);
         put.RequestPut.IgnoreLease = keepsLease;
-        TxnResponse answer = await If(key, request.IfRevision).Then(put).CommitAsync(cancellation);
-        return answer.Succeeded ? answer.Header.Revision : null;
+        try
+        {
+            TxnResponse answer = await If(key, request.IfRevision).Then(put).CommitAsync(cancellation);
+            return answer.Succeeded ? answer.Header.Revision : null;
+        }
+        catch (RpcException e) when (e.Message == EtcdError.LeaseNotFound.Message())
+        {
+            throw new ConsoleException(
+                410,
+                "leaseExpired",
+                $"The lease {lease:x} has ended or never existed, so nothing was written.",
+                "Enter another lease, or write the key without one. It will then never expire.");
+        }
+        catch (RpcException e) when (BulkKv.IsTooLarge(e))
+        {
+            string limit = maxRequestBytes is { } bytes
+                ? $"This member accepts requests of up to {bytes} bytes"
+                : "By default, a server accepts requests of up to 1572864 bytes";
+            throw new ConsoleException(
+                413,
+                "invalid",
+                $"The value is too large: it has {request.Value?.Length ?? 0} bytes.",
+                $"{limit}, including the key. Use a smaller value, or raise the server's --max-request-bytes.");
+        }
     }
 
     /// <summary>Deletes a key if it is still as the viewer has seen it.</summary>

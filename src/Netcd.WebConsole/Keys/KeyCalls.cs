@@ -99,10 +99,10 @@ internal static class KeyCalls
     }
 
     /// <summary><c>PUT key</c>.</summary>
-    public static async ValueTask WriteAsync(ConsoleExchange exchange, Viewer viewer)
+    public static async ValueTask WriteAsync(ConsoleExchange exchange, Viewer viewer, ulong? maxRequestBytes)
     {
         PutKeyRequest request = await exchange.ReadAsync(LongestWrite, PutKeyRequest.Of);
-        if (await new KeyApi(viewer).WriteAsync(request, exchange.Aborted) is { } revision)
+        if (await new KeyApi(viewer).WriteAsync(request, maxRequestBytes, exchange.Aborted) is { } revision)
         {
             await exchange.WriteAsync(new WrittenAnswer(revision));
         }
@@ -145,9 +145,9 @@ internal static class KeyCalls
     }
 
     /// <summary><c>GET watch</c>.</summary>
-    public static async ValueTask WatchAsync(ConsoleExchange exchange, Viewer viewer)
+    public static async ValueTask WatchAsync(ConsoleExchange exchange, Viewer viewer, CancellationToken stopping)
     {
-        var feed = new WatchFeed(viewer.Client, viewer.SignedOut);
+        var feed = new WatchFeed(viewer.Client, viewer.Insight, viewer.SignedOut, stopping);
         long from = new Query(exchange.Query).Number("from") ?? 0;
         await feed.SendAsync(exchange, await RangesAsync(exchange, viewer), from);
     }

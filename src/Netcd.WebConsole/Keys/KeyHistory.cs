@@ -44,7 +44,8 @@ internal sealed class KeyHistory(EtcdClient client, IMemberInsight? insight)
             }
             catch (RpcException e) when (revision > 0 && e.Code == RpcStatusCode.OutOfRange)
             {
-                return new HistoryAnswer(revision + 1, changes, true) { IsLocal = _reader.IsLocal };
+                // Only the scan can tell at which revision the compaction was.
+                break;
             }
 
             newest = newest == 0 ? found.Header.Revision : newest;
@@ -67,7 +68,7 @@ internal sealed class KeyHistory(EtcdClient client, IMemberInsight? insight)
             }
         }
 
-        // Changes from before the key's creation come from a watch, which needs a leader.
+        // The rest comes from a watch, which needs a leader.
         if (_reader.IsLocal)
         {
             return new HistoryAnswer(0, changes, false) { IsLocal = true };
@@ -158,7 +159,7 @@ internal sealed class KeyHistory(EtcdClient client, IMemberInsight? insight)
 
     private long? TimeOf(long revision) => insight?.TimeOf(revision)?.ToUnixTimeMilliseconds();
 
-    /// <summary>Adds the changes up to a revision at which the key did not exist, or had just been deleted.</summary>
+    /// <summary>Adds the changes up to a revision that is compacted, or at which the key did not exist.</summary>
     private async Task<HistoryAnswer> ReadBeforeAsync(ByteString key, List<ChangeAnswer> changes, long until, CancellationToken cancellation)
     {
         var scan = new RevisionScan(client, isNetcd: insight is not null);
@@ -175,7 +176,14 @@ internal sealed class KeyHistory(EtcdClient client, IMemberInsight? insight)
                 return true;
             },
             cancellation);
-        isWhole &= before.IsComplete && (from == 1 || scan.CompactedAt > from);
-        return new HistoryAnswer(scan.CompactedAt, [.. changes, .. before.NewestFirst.Select(Of)], isWhole);
+        changes.AddRange(before.NewestFirst.Select(Of));
+        isWhole &= before.IsComplete;
+        KeyValue? oldest = isWhole ? await scan.ReadInitialAsync(key, from, cancellation) : null;
+        if (oldest is not null && oldest.ModRevision <= until)
+        {
+            changes.Add(Of(oldest));
+        }
+
+        return new HistoryAnswer(scan.CompactedAt, changes, isWhole && (from == 1 || scan.CompactedAt > from));
     }
 }

@@ -6,16 +6,23 @@ using Netcd.Diagnosis.Answers;
 using Netcd.Protocol.Mvcc;
 using Netcd.Protocol.Rpc;
 using Netcd.WebConsole.Answers;
+using Netcd.WebConsole.Cluster;
 using Netcd.WebConsole.Http;
 
 namespace Netcd.WebConsole.Keys;
 
 /// <summary>Sends changes as they happen, as server-sent events.</summary>
 /// <param name="client">Makes the calls.</param>
+/// <param name="insight">Knows the times of revisions, or is null.</param>
 /// <param name="signedOut">Ends the feed when the viewer's session ends.</param>
-internal sealed class WatchFeed(EtcdClient client, CancellationToken signedOut)
+/// <param name="stopping">Ends the feed when the server begins to stop.</param>
+internal sealed class WatchFeed(
+    EtcdClient client, IMemberInsight? insight, CancellationToken signedOut, CancellationToken stopping)
 {
     private static readonly TimeSpan SignOfLife = TimeSpan.FromSeconds(15);
+
+    /// <summary>The cluster's revision when the feed began. Changes up to it are delivered late.</summary>
+    private long _openedAt;
 
     /// <summary>Sends until the client leaves.</summary>
     /// <param name="exchange">The request.</param>
@@ -32,6 +39,7 @@ internal sealed class WatchFeed(EtcdClient client, CancellationToken signedOut)
             // A refusal has a status of its own only before the stream begins.
             var count = new RangeRequest { Key = key, RangeEnd = end, CountOnly = true };
             long now = (await reader.GetAsync(count, exchange.Aborted)).Header.Revision;
+            _openedAt = now;
             from = reader.IsLocal ? throw ConsoleException.NeedsQuorum("Changes") : from > 0 ? from : now + 1;
             requests.Add(new() { Key = key, RangeEnd = end, PrevKv = true, Fragment = true, StartRevision = from });
         }
@@ -65,7 +73,7 @@ internal sealed class WatchFeed(EtcdClient client, CancellationToken signedOut)
 
     private async Task CopyAsync(ConsoleExchange exchange, List<WatchCreateRequest> requests)
     {
-        using var left = CancellationTokenSource.CreateLinkedTokenSource(exchange.Aborted, signedOut);
+        using var left = CancellationTokenSource.CreateLinkedTokenSource(exchange.Aborted, signedOut, stopping);
         IAsyncEnumerator<WatchResponse>[] watches =
         [
             .. requests.Select(request => client.Watch.WatchAsync(request, cancellation: left.Token))
@@ -111,16 +119,21 @@ internal sealed class WatchFeed(EtcdClient client, CancellationToken signedOut)
         }
     }
 
-    private static WatchEventAnswer Of(Event change)
+    private WatchEventAnswer Of(Event change)
     {
+        long revision = change.Kv.ModRevision;
+        DateTimeOffset? at = revision > _openedAt ? client.Options.Clock.GetUtcNow() : insight?.TimeOf(revision);
         bool isPut = change.Type == Event.Types.EventType.Put;
         return new WatchEventAnswer(
-            change.Kv.ModRevision,
+            revision,
             isPut ? "put" : "delete",
             change.Kv.Key.ToByteArray(),
             isPut ? change.Kv.Value.ToByteArray() : null,
             change.PrevKv?.Value.ToByteArray(),
-            LeaseIds.ToText(change.Kv.Lease));
+            LeaseIds.ToText(change.Kv.Lease))
+        {
+            At = at?.ToUnixTimeMilliseconds(),
+        };
     }
 
     private static byte[] EventOf(string name, IAnswer data) =>

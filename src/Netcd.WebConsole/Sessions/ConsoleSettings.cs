@@ -32,6 +32,12 @@ internal sealed record ConsoleSettings(EtcdClientOptions Client)
     /// <summary>Id of the cluster, hexadecimal; empty: it is asked for.</summary>
     public string ClusterId { get; init; } = "";
 
+    /// <summary>The server's limit for the size of a request, or null if it is unknown.</summary>
+    public ulong? MaxRequestBytes { get; init; }
+
+    /// <summary>Canceled when the server begins to stop, which ends the responses that have no end.</summary>
+    public CancellationToken Stopping { get; init; }
+
     /// <summary>Time.</summary>
     public TimeProvider Clock => Client.Clock;
 }

@@ -28,6 +28,9 @@ internal static class SessionApi
 
         string? user = access.IsAuthEnabled ? viewer.User : null;
         bool canWrite = access.CanWrite && !settings.IsReadOnly;
-        return new SessionAnswer(access.IsAuthEnabled, user, access.NeedsLogin, settings.IsReadOnly, canWrite, server);
+        return new SessionAnswer(access.IsAuthEnabled, user, access.NeedsLogin, settings.IsReadOnly, canWrite, server)
+        {
+            Writable = [.. access.Writable.Select(static r => new RangeAnswer([.. r.Start], r.End?.ToByteArray()))],
+        };
     }
 }

@@ -37,25 +37,8 @@ internal sealed class KeyPast(EtcdClient client)
     public async Task ReadChangesAsync(ByteString key, KeyChanges changes)
     {
         await ScanAsync(new EtcdBytes(key), onlyDeletions: false, change => changes.Add(change.Kv, null));
-
-        // A compaction keeps the value that was current at its revision, but a watch does not deliver it.
-        KeyValue? kept = CompactedAt > 0 ? await ReadAsync(key, CompactedAt) : null;
-        (changes.CompactedAt, changes.Kept) = (CompactedAt, kept?.ModRevision < CompactedAt ? kept : null);
-    }
-
-    /// <summary>
-    /// Reads a key at a revision. Returns null if it did not exist then or the revision is compacted.
-    /// </summary>
-    private async Task<KeyValue?> ReadAsync(ByteString key, long revision)
-    {
-        try
-        {
-            return (await client.Kv.GetAsync(new RangeRequest { Key = key, Revision = revision })).Kvs.FirstOrDefault();
-        }
-        catch (RpcException e) when (e.Code == RpcStatusCode.OutOfRange)
-        {
-            return null;
-        }
+        changes.CompactedAt = CompactedAt;
+        changes.Kept = await _scan.ReadInitialAsync(key, from: 1, CancellationToken.None);
     }
 
     /// <summary>Passes on the changes of a range in their order, beginning with a revision.</summary>

@@ -137,6 +137,9 @@ internal sealed class ServerApi : IAsyncDisposable
     /// <summary>Signals that the member has caught up with its cluster.</summary>
     public void Begin() => _sharing.Times.Begin();
 
+    /// <inheritdoc cref="MemberConsole.EndLiveViewsAsync"/>
+    public Task EndLiveViewsAsync() => _console?.EndLiveViewsAsync() ?? Task.CompletedTask;
+
     /// <summary>Closes the console. Stop the listeners first.</summary>
     public async ValueTask DisposeAsync()
     {

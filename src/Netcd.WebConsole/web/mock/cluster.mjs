@@ -28,6 +28,7 @@ function write(key, value, lease = null, at = ++revision) {
       value: value === null ? null : base64(value),
       previous: last?.value ? last.value.toString('base64') : null,
       lease,
+      at: Date.now(),
     });
   }
 }
@@ -331,6 +332,7 @@ export function answer(method, call, query, body) {
     needsLogin: !isOpen,
     readOnly: false,
     canWrite: isOpen,
+    writable: [{ start: 'AA==', end: null }],
     server: { version: '3.6.4', netcd: '1.0.0', clusterId: 'cdf818194e3a8c32' },
   });
 }

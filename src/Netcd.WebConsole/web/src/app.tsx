@@ -82,7 +82,7 @@ function View({ name, path }: { name: string; path: string }) {
     case 'keys':
       return <KeysView />;
     case 'history':
-      return keyAt(place.value.query, 'key') ? <HistoryView /> : <DeletedView />;
+      return <History query={place.value.query} />;
     case 'live':
       return <LiveView part={path.split('/')[1] ?? ''} />;
     case 'users':
@@ -90,6 +90,12 @@ function View({ name, path }: { name: string; path: string }) {
     default:
       return <DeadEnd title="Page not found" />;
   }
+}
+
+/** Each key and each list gets a new component, so that neither its data nor a late response reaches the next. */
+function History({ query }: { query: URLSearchParams }) {
+  const key = keyAt(query, 'key');
+  return key ? <HistoryView key={key} /> : <DeletedView key={`${keyAt(query, 'prefix')} ${query.get('before')}`} />;
 }
 
 const DeadEnd = ({ title }: { title: string }) => (

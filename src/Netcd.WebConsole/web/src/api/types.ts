@@ -6,6 +6,7 @@ export interface Session {
   needsLogin: boolean;
   readOnly: boolean;
   canWrite: boolean;
+  writable: { start: string; end: string | null }[];
   server: { version: string; netcd: string | null; clusterId: string };
 }
 
@@ -163,6 +164,7 @@ export interface WatchEvent {
   value: string | null;
   previous: string | null;
   lease: string | null;
+  at: number | null;
 }
 
 export interface SlowRequest {

@@ -3,13 +3,14 @@ import { textToBase64, sizeOf } from '../api/bytes';
 import { ApiError, explain, get, keyed } from '../api/client';
 import type { Deleted } from '../api/types';
 import { WriteDialog } from '../keys/write';
-import { bytes, count, plural, time } from '../parts/format';
+import { bytes, plural, time } from '../parts/format';
 import { Icon } from '../parts/icon';
 import { KeyName, typed } from '../parts/name';
 import { Empty, Failure, Loading } from '../parts/notice';
+import { mayWriteKey } from '../state/access';
 import { useFeed } from '../state/clock';
 import { go, keyAt, link, place } from '../state/route';
-import { mayWrite, whenUnlocked } from '../state/session';
+import { whenUnlocked } from '../state/session';
 import { RestoreDeletion } from './restore-deletion';
 
 /** The keys listed for one deletion. A larger one would push all earlier deletions off the page. */
@@ -37,7 +38,7 @@ export function DeletedView() {
       setError(explain(e));
     }
   };
-  useFeed(60_000, load, [prefix, before]);
+  useFeed(60_000, load);
 
   // The list may have ended within its last deletion, so the next page repeats that one, unless it is the only one.
   const last = deletions.at(-1)?.[0];
@@ -59,7 +60,6 @@ export function DeletedView() {
       >
         <Icon name="search" />
         <input
-          key={prefix}
           type="search"
           name="prefix"
           defaultValue={typed(prefix)}
@@ -76,7 +76,7 @@ export function DeletedView() {
       {known?.keys.length === 0 && (
         <Empty icon="trash" title="No deleted keys">
           {known.compactedAt > 0
-            ? `Keys deleted up to revision ${count(known.compactedAt)} were compacted. ` +
+            ? `Keys deleted up to revision ${known.compactedAt} were compacted. ` +
               'Get them from a backup with etcdctl export --from and etcdctl import.'
             : before
               ? 'Nothing was deleted earlier.'
@@ -93,10 +93,10 @@ export function DeletedView() {
           <section key={revision} class={`panel deletion${error ? ' stale' : ''}`}>
             <header>
               <h2>
-                {plural(size, 'key')} deleted at revision {count(revision)}
+                {plural(size, 'key')} deleted at revision {revision}
                 {first.at !== null && `, around ${time(first.at)}`}
               </h2>
-              {mayWrite.value && revision > known!.compactedAt && (
+              {keys.every((gone) => mayWriteKey(gone.key)) && revision > known!.compactedAt && (
                 <button type="button" onClick={() => whenUnlocked(restore)}>
                   <Icon name="restore" /> {isSingle ? 'Restore' : 'Restore all'}
                 </button>

@@ -9,9 +9,10 @@ import { LocalData } from '../parts/freshness';
 import { Icon } from '../parts/icon';
 import { KeyName } from '../parts/name';
 import { Empty, Failure, Loading } from '../parts/notice';
+import { mayWriteKey } from '../state/access';
 import { useFeed } from '../state/clock';
 import { keyAt, link, place } from '../state/route';
-import { mayWrite, whenUnlocked } from '../state/session';
+import { whenUnlocked } from '../state/session';
 
 /** An existing key keeps its present lease, and a deleted one gets back the lease that it had. */
 const leaseFor = (restored: Change, current: KeyValue | null) =>
@@ -36,7 +37,7 @@ export function HistoryView() {
       setError(explain(e));
     }
   };
-  useFeed(known?.history.isLocal ? 15_000 : 60_000, load, [key]);
+  useFeed(known?.history.isLocal ? 15_000 : 60_000, load);
 
   const changes = known?.history.changes ?? [];
   const index = Math.max(
@@ -62,7 +63,7 @@ export function HistoryView() {
       {known && changes.length === 0 && (
         <Empty icon="history" title="No history for this key">
           {known.history.compactedAt > 0 &&
-            `History before revision ${count(known.history.compactedAt)} was compacted. A backup may have it.`}
+            `History before revision ${known.history.compactedAt} was compacted. A backup may have it.`}
         </Empty>
       )}
       {shown && (
@@ -78,7 +79,7 @@ export function HistoryView() {
                       {i === 0 && change.kind === 'put' && <span class="tag accent">current</span>}
                     </span>
                     <small>{change.value !== null && change.kind === 'put' && bytes(sizeOf(change.value))}</small>
-                    <small title={`Revision ${count(change.revision)}`}>{change.at === null ? `#${count(change.revision)}` : time(change.at)}</small>
+                    <small title={`Revision ${change.revision}`}>{change.at === null ? `#${change.revision}` : time(change.at)}</small>
                   </a>
                 </li>
               ))}
@@ -87,18 +88,18 @@ export function HistoryView() {
               {!known!.history.isComplete
                 ? 'Older changes may exist that are not shown.'
                 : known!.history.compactedAt > 0
-                  ? `History up to revision ${count(known!.history.compactedAt)} was compacted.`
+                  ? `History before revision ${known!.history.compactedAt} was compacted.`
                   : 'This is the complete history.'}
             </p>
           </nav>
           <section class="main" aria-label={`Revision ${shown.revision}`}>
             <div class="toolbar">
               <h2>
-                {shown.kind === 'delete' ? 'Deleted' : `Version ${count(shown.version)}`} at revision {count(shown.revision)}
+                {shown.kind === 'delete' ? 'Deleted' : `Version ${count(shown.version)}`} at revision {shown.revision}
                 {shown.at !== null && <small> around {time(shown.at)}</small>}
               </h2>
               <span class="spring" />
-              {mayWrite.value && <Restore change={shown} before={before} isNow={index === 0} press={setRestored} />}
+              {mayWriteKey(key) && <Restore change={shown} before={before} isNow={index === 0} press={setRestored} />}
             </div>
             {shown.kind === 'put' && !before && shown.version > 1 && <p class="hint">The previous value is not available, so the whole value is shown as new.</p>}
             <Diff before={(before?.kind === 'put' && before.value) || ''} after={(shown.kind === 'put' && shown.value) || ''} label="What this revision changed" />
@@ -107,7 +108,7 @@ export function HistoryView() {
       )}
       {restored && (
         <WriteDialog
-          title={`Restore the value of revision ${count(restored.revision)}?`}
+          title={`Restore the value of revision ${restored.revision}?`}
           current={known!.current}
           next={{ key, value: restored.value ?? '', ...leaseFor(restored, known!.current) }}
           close={() => setRestored(null)}

@@ -3,7 +3,7 @@ import { type ApiError, explain, get, keyed, post } from '../api/client';
 import type { Restored } from '../api/types';
 import { Confirm } from '../parts/confirm';
 import { Dialog } from '../parts/dialog';
-import { count, plural } from '../parts/format';
+import { plural } from '../parts/format';
 import { Failure, Loading, tell } from '../parts/notice';
 
 interface Props {
@@ -44,7 +44,7 @@ export function RestoreDeletion({ prefix, revision, close, done }: Props) {
         {error && <Failure error={error} />}
         {plan ? (
           <p>
-            This restores <strong>{plural(plan.restored, 'key')}</strong> deleted at revision {count(revision)}.
+            This restores <strong>{plural(plan.restored, 'key')}</strong> deleted at revision {revision}.
             {leftOut(plan)}
           </p>
         ) : (

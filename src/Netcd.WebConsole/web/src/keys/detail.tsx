@@ -12,9 +12,10 @@ import { LocalData } from '../parts/freshness';
 import { Icon } from '../parts/icon';
 import { KeyName, printable, typed } from '../parts/name';
 import { Empty, Failure, Loading, tell } from '../parts/notice';
+import { mayWriteKey } from '../state/access';
 import { now, useFeed } from '../state/clock';
 import { link } from '../state/route';
-import { mayWrite, whenUnlocked } from '../state/session';
+import { whenUnlocked } from '../state/session';
 import { draftOf, Editor } from './editor';
 import { Value } from './value';
 import { putBack } from './write';
@@ -84,7 +85,7 @@ export function KeyDetail({ name }: { name: string }) {
       {visible && !edited && (
         <>
           <div class="actions">
-            {mayWrite.value && (
+            {mayWriteKey(name) && (
               <>
                 <button type="button" onClick={() => whenUnlocked(() => setMode('edit'))}>
                   <Icon name="edit" /> Edit
@@ -115,9 +116,9 @@ function Facts({ of }: { of: Shown }) {
     <dl class="facts">
       <Fact title="Size">{bytes(sizeOf(of.value))}</Fact>
       <Fact title="Modified">
-        {of.modifiedAt !== null && `around ${time(of.modifiedAt)}, `}revision {count(of.modRevision)}
+        {of.modifiedAt !== null && `around ${time(of.modifiedAt)}, `}revision {of.modRevision}
       </Fact>
-      <Fact title="Created">revision {count(of.createRevision)}</Fact>
+      <Fact title="Created">revision {of.createRevision}</Fact>
       <Fact title="Version">{count(of.version)}</Fact>
       {of.lease && (
         <Fact title="Lease">
@@ -177,7 +178,7 @@ function DeleteDialog({ of: latest, close, done }: { of: KeyValue; close: () => 
         <>
           <div class="notice warn" role="alert">
             <Icon name="warning" />
-            <strong>This key changed at revision {count(newer.modRevision)}, so it was not deleted.</strong>
+            <strong>This key changed at revision {newer.modRevision}, so it was not deleted.</strong>
           </div>
           <Diff before={of.value} after={newer.value} label="What changed" />
         </>

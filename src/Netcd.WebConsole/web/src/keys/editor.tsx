@@ -5,6 +5,7 @@ import { bytes } from '../parts/format';
 import { tell } from '../parts/notice';
 import { protectEdits } from '../state/unsaved';
 import { contentOf, indent, isJson } from './forms';
+import { withLineEnds } from './line-ends';
 import { WriteDialog } from './write';
 
 interface Props {
@@ -29,14 +30,6 @@ const drafts = new Map<string, Draft>();
 protectEdits(() => drafts.size > 0);
 
 export const draftOf = (key: string): Draft | undefined => drafts.get(key);
-
-/** What was typed, with the line ends of the value: a text area knows only \n. */
-function withLineEnds(typed: string, before: string): string {
-  if (typed === before.replace(/\r\n?/g, '\n')) {
-    return before;
-  }
-  return before.includes('\r\n') && !/\r(?!\n)|(?<!\r)\n/.test(before) ? typed.replaceAll('\n', '\r\n') : typed;
-}
 
 /** Changes a value: as text where it is text, else by a file. Nothing is written before the difference was seen. */
 export function Editor({ of, close }: Props) {

@@ -10,9 +10,10 @@ import { Icon } from '../parts/icon';
 import { kindOf } from '../parts/kubernetes';
 import { glimpse, KeyName, printableText, typed } from '../parts/name';
 import { isSecret } from '../parts/secret';
+import { mayWriteAll, mayWriteSome } from '../state/access';
 import { usePolled } from '../state/polled';
 import { link } from '../state/route';
-import { mayWrite, whenUnlocked } from '../state/session';
+import { whenUnlocked } from '../state/session';
 import { DeletePrefix, ExportButton } from './prefix-actions';
 
 const PAGE = 50;
@@ -42,7 +43,7 @@ export function FolderDetail({ prefix, create }: { prefix: string; create: () =>
         <CopyButton text={typed(prefix)} label="Copy the name" />
       </header>
       <div class="actions folder">
-        {mayWrite.value && (
+        {mayWriteSome(prefix) && (
           <button type="button" onClick={() => whenUnlocked(create)}>
             <Icon name="plus" /> New key here
           </button>
@@ -54,7 +55,7 @@ export function FolderDetail({ prefix, create }: { prefix: string; create: () =>
           <Icon name="restore" /> Deleted keys
         </a>
         <ExportButton prefix={prefix} />
-        {mayWrite.value && (
+        {mayWriteAll(prefix) && (
           <button type="button" onClick={() => whenUnlocked(() => setDeleting(true))}>
             <Icon name="trash" /> Delete all
           </button>
@@ -86,7 +87,7 @@ function Listing({ prefix, pages, turn }: { prefix: string; pages: string[]; tur
       {(level) => (
         <>
           {level.isLocal && <LocalData />}
-          <p class="hint above" title={`As of revision ${count(level.revision)}`}>
+          <p class="hint above" title={`As of revision ${level.revision}`}>
             {plural(level.total, 'key')} in total
             {level.isComplete === false && ' · the list is incomplete'}
           </p>
@@ -134,7 +135,7 @@ const Entries = ({ prefix, of, values }: { prefix: string; of: Level['entries'];
       { title: 'Size', of: (entry) => size(values.get(entry.key)?.size), isFigure: true },
       { title: 'Keys', of: (entry) => (entry.isPrefix ? count(entry.count) : null), isFigure: true },
       { title: 'Version', of: (entry) => (entry.isPrefix ? null : count(entry.version)), isFigure: true },
-      { title: 'Revision', of: (entry) => (entry.isPrefix ? null : count(entry.modRevision)), isFigure: true },
+      { title: 'Revision', of: (entry) => (entry.isPrefix ? null : entry.modRevision), isFigure: true },
       {
         title: 'Lease',
         of: (entry) =>

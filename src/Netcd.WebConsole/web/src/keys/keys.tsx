@@ -89,7 +89,11 @@ export function KeysView() {
         {isPartial.value && <p class="hint">The tree shows only some of your keys. Search finds the others.</p>}
         {isLocal.value && !key && !prefix && !text && <LocalData />}
         {refreshError.value && !text && <Failure error={refreshError.value} retry={refresh} />}
-        {text ? <SearchResults text={text} selected={key} /> : <TreeView selected={key ? 'k' + key : prefix ? 'f' + prefix : null} />}
+        {text ? (
+          <SearchResults key={text} text={text} selected={key} />
+        ) : (
+          <TreeView selected={key ? 'k' + key : prefix ? 'f' + prefix : null} />
+        )}
       </section>
       <section class="main" aria-label="Key">
         {key ? (

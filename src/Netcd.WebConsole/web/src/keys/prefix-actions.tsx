@@ -4,7 +4,7 @@ import { type ApiError, explain, get, keyed, remove } from '../api/client';
 import type { ExportPage, Level } from '../api/types';
 import { Dialog } from '../parts/dialog';
 import { download } from '../parts/download';
-import { count, plural } from '../parts/format';
+import { plural } from '../parts/format';
 import { Icon } from '../parts/icon';
 import { KeyName, printable } from '../parts/name';
 import { Failure, Loading, tell } from '../parts/notice';
@@ -31,7 +31,7 @@ async function exportPrefix(prefix: string): Promise<void> {
       .match(/[\w.-]+/g)
       ?.join('-') ?? 'keys';
   download([head, ...parts, '\n]}\n'], `${name}-${page.revision}.json`);
-  tell(`Exported ${plural(total, 'key')} at revision ${count(page.revision)}${isLocal ? ' from local data' : ''}.`);
+  tell(`Exported ${plural(total, 'key')} at revision ${page.revision}${isLocal ? ' from local data' : ''}.`);
 }
 
 export function ExportButton({ prefix }: { prefix: string }) {

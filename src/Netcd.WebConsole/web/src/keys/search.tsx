@@ -1,6 +1,6 @@
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { ApiError, explain, get, keyed, refreshes, writes } from '../api/client';
-import type { Found, Level } from '../api/types';
+import type { Found } from '../api/types';
 import { count, plural } from '../parts/format';
 import { LocalData } from '../parts/freshness';
 import { KeyName } from '../parts/name';
@@ -12,36 +12,60 @@ import { link } from '../state/route';
 const ENOUGH = 50;
 const PATIENCE = 20;
 
-const NOTHING: Found = { matches: [], scanned: 0, next: null, isLocal: false };
+/** The results are read again after this long for each call that they took. */
+const REFRESH_MS = 15_000;
+
+type Result = Found & { calls: number; at: number };
+
+const NOTHING: Result = { matches: [], scanned: 0, next: null, isLocal: false, calls: 0, at: 0 };
+
+async function continueSearch(text: string, before: Result, stop?: AbortSignal): Promise<Result> {
+  const more = await get<Found>('search', { q: text, after: keyed(before.next) }, stop);
+  return {
+    matches: [...before.matches, ...more.matches],
+    scanned: before.scanned + more.scanned,
+    next: more.next,
+    isLocal: before.isLocal || more.isLocal,
+    calls: before.calls + 1,
+    at: Date.now(),
+  };
+}
 
 export function SearchResults({ text, selected }: { text: string; selected: string | null }) {
   const [result, setResult] = useState(NOTHING);
   const [isBusy, setBusy] = useState(true);
   const [error, setError] = useState<ApiError | null>(null);
-  const [recoveries, setRecoveries] = useState(0);
+  const settled = useRef<Result | null>(null);
+  settled.current = isBusy || result.calls === 0 ? null : result;
 
-  /** A search of local data is repeated once the cluster has a leader again. */
-  async function checkRecovery(): Promise<void> {
-    const level = result.isLocal ? await get<Level>('keys', { limit: 1 }).catch(() => null) : null;
-    if (level?.isLocal === false) {
-      setRecoveries((before) => before + 1);
+  /** Repeats the search as far as it went, and replaces the results only when that is done. */
+  async function refresh(): Promise<void> {
+    const shown = settled.current;
+    if (!shown || Date.now() - shown.at < (shown.calls - 1) * REFRESH_MS) {
+      return;
+    }
+    try {
+      let fresh = NOTHING;
+      do {
+        fresh = await continueSearch(text, fresh);
+      } while (fresh.next && fresh.calls < shown.calls);
+      if (settled.current === shown) {
+        setResult(fresh);
+        setError(null);
+      }
+    } catch (e) {
+      setError(explain(e));
     }
   }
-  async function search(before: Found, stop: AbortSignal): Promise<void> {
+  async function search(before: Result, stop: AbortSignal): Promise<void> {
     setBusy(true);
     setError(null);
     try {
       const enough = before.matches.length + ENOUGH;
       for (let i = 0; i < PATIENCE; i++) {
-        const more = await get<Found>('search', { q: text, after: keyed(before.next) }, stop);
-        before = {
-          matches: [...before.matches, ...more.matches],
-          scanned: before.scanned + more.scanned,
-          next: more.next,
-          isLocal: before.isLocal || more.isLocal,
-        };
+        before = await continueSearch(text, before, stop);
         setResult(before);
-        if (!more.next || before.matches.length >= enough) {
+        if (!before.next || before.matches.length >= enough) {
           break;
         }
       }
@@ -62,8 +86,9 @@ export function SearchResults({ text, selected }: { text: string; selected: stri
       clearTimeout(wait);
       stop.abort();
     };
-  }, [text, writes.value, refreshes.value, recoveries]);
-  useFeed(15_000, checkRecovery, [result.isLocal]);
+  }, [writes.value, refreshes.value]);
+  useFeed(REFRESH_MS, refresh);
+  const resume = () => search(result.next ? result : NOTHING, new AbortController().signal);
 
   return (
     <div class="found">
@@ -73,7 +98,7 @@ export function SearchResults({ text, selected }: { text: string; selected: stri
           ? `Searching… ${plural(result.scanned, 'key')} checked`
           : `${count(result.matches.length)} found in ${plural(result.scanned, 'key')}${result.next ? ' so far' : ''}`}
       </p>
-      {error && <Failure error={error} retry={() => search(result, new AbortController().signal)} />}
+      {error && <Failure error={error} retry={resume} />}
       <ul>
         {result.matches.map((match) => (
           <li key={match.key}>
@@ -89,7 +114,7 @@ export function SearchResults({ text, selected }: { text: string; selected: stri
         </Empty>
       )}
       {!isBusy && !error && result.next && (
-        <button type="button" onClick={() => search(result, new AbortController().signal)}>
+        <button type="button" onClick={resume}>
           Keep searching
         </button>
       )}

@@ -5,7 +5,6 @@ import type { KeyValue } from '../api/types';
 import { Confirm } from '../parts/confirm';
 import { Dialog } from '../parts/dialog';
 import { Diff } from '../parts/diff';
-import { count } from '../parts/format';
 import { Icon } from '../parts/icon';
 import { KeyName, printable } from '../parts/name';
 import { Failure, tell } from '../parts/notice';
@@ -33,13 +32,14 @@ export function WriteDialog({ current, next: proposed, title, close, done }: Pro
   const [isBusy, setBusy] = useState(false);
   const breaksJson = useMemo(() => holdsJson(against?.value ?? '') && !holdsJson(next.value), [against, next.value]);
   const isRisky = isOvertaken || breaksJson || dropsLease;
+  const verb = next.isRestore ? 'Restore' : 'Write';
 
   const write = async () => {
     setBusy(true);
     setError(null);
     try {
       const { revision, isNew } = await save(next, against?.modRevision ?? 0);
-      tell(`${isNew ? 'Saved' : 'Already saved'} at revision ${count(revision)}.`);
+      tell(`${isNew ? 'Saved' : 'Already saved'} at revision ${revision}.`);
       done();
     } catch (e) {
       const failure = explain(e);
@@ -63,7 +63,7 @@ export function WriteDialog({ current, next: proposed, title, close, done }: Pro
         <div class="notice warn" role="alert">
           <Icon name="warning" />
           <div>
-            <strong>{against ? `This key changed while you were editing, at revision ${count(against.modRevision)}.` : 'This key was deleted while you were editing.'}</strong>
+            <strong>{against ? `This key changed while you were editing, at revision ${against.modRevision}.` : 'This key was deleted while you were editing.'}</strong>
             <p>
               {isUnconfirmed(next.key) ? 'Your earlier attempt may have been written before that.' : 'Nothing has been written.'} Below is your value compared with the current one.
             </p>
@@ -94,7 +94,7 @@ export function WriteDialog({ current, next: proposed, title, close, done }: Pro
           Back
         </button>
         <Confirm question={`${against?.modRevision} ${isOvertaken} ${dropsLease}`} isRisky={isRisky} isBusy={isBusy} press={write}>
-          {isOvertaken ? 'Overwrite' : dropsLease ? 'Restore without a lease' : 'Write'}
+          {dropsLease ? `${verb} without a lease` : isOvertaken ? 'Overwrite' : 'Write'}
         </Confirm>
       </footer>
     </Dialog>

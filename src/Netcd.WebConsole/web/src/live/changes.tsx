@@ -4,7 +4,7 @@ import { ApiError, explain, keyed } from '../api/client';
 import { listen } from '../api/stream';
 import type { WatchEvent } from '../api/types';
 import { Diff } from '../parts/diff';
-import { bytes, count, plural, time } from '../parts/format';
+import { bytes, plural, time } from '../parts/format';
 import { Icon } from '../parts/icon';
 import { kindOf } from '../parts/kubernetes';
 import { glimpse, KeyName, typed } from '../parts/name';
@@ -18,11 +18,9 @@ const KEPT = 500;
 const KEPT_LENGTH = 16_000_000;
 const AGAIN_MS = 3_000;
 
-interface Seen extends WatchEvent {
-  at: number;
-}
+const NOTHING: { events: WatchEvent[]; total: number } = { events: [], total: 0 };
 
-function newest(events: Seen[]): Seen[] {
+function newest(events: WatchEvent[]): WatchEvent[] {
   let length = 0;
   const end = events.findIndex((event, i) => i === KEPT || (length += (event.value?.length ?? 0) + (event.previous?.length ?? 0)) > KEPT_LENGTH);
   return end < 0 ? events : events.slice(0, Math.max(1, end));
@@ -30,7 +28,8 @@ function newest(events: Seen[]): Seen[] {
 
 /** Follows the changes below a prefix. It rests while the page is hidden and then goes on where it was. */
 function useChanges(prefix: string, isPaused: boolean) {
-  const [seen, setSeen] = useState<{ events: Seen[]; total: number }>({ events: [], total: 0 });
+  const [seen, setSeen] = useState(NOTHING);
+  const [seenPrefix, setSeenPrefix] = useState(prefix);
   const [error, setError] = useState<ApiError | null>(null);
   const [isCut, setCut] = useState(false);
   const [isStarted, setStarted] = useState(false);
@@ -47,7 +46,8 @@ function useChanges(prefix: string, isPaused: boolean) {
   useEffect(() => {
     position.current = null;
     setStarted(false);
-    setSeen({ events: [], total: 0 });
+    setSeen(NOTHING);
+    setSeenPrefix(prefix);
     setCut(false);
   }, [prefix]);
 
@@ -58,7 +58,7 @@ function useChanges(prefix: string, isPaused: boolean) {
       return;
     }
     const stop = new AbortController();
-    let waiting: Seen[] = [];
+    let waiting: WatchEvent[] = [];
     let frame = 0;
     const show = () => {
       const fresh = waiting.reverse();
@@ -87,7 +87,7 @@ function useChanges(prefix: string, isPaused: boolean) {
           }
           position.current!.keys.add(change.key);
         }
-        waiting.push({ ...change, at: Date.now() });
+        waiting.push(change);
         frame ||= requestAnimationFrame(show);
       }
     };
@@ -117,7 +117,10 @@ function useChanges(prefix: string, isPaused: boolean) {
       }
     };
   }, [prefix, isResting]);
-  return { ...seen, error, isCut, isStarted };
+
+  // The state is reset only after the first frame with a new prefix.
+  const isOwn = seenPrefix === prefix;
+  return isOwn ? { ...seen, error, isCut, isStarted } : { ...NOTHING, error: null, isCut: false, isStarted: false };
 }
 
 export function Changes() {
@@ -171,14 +174,14 @@ export function Changes() {
             return (
               <li key={id} class={event.kind}>
                 <button type="button" aria-expanded={open === id} onClick={() => setOpen(open === id ? null : id)}>
-                  <time>{time(event.at)}</time>
+                  <time>{event.at === null ? 'earlier' : time(event.at)}</time>
                   <span class="mark">{event.kind === 'delete' ? 'deleted' : event.previous === null ? 'created' : 'changed'}</span>
                   <KeyName of={event.key} class="name" />
                   <span class="glimpse" aria-hidden="true">
                     {event.value !== null && (isSecret(event.value) ? '(Secret)' : (kindOf(event.value) ?? glimpse(event.value)))}
                   </span>
                   <small>{event.value === null ? '' : bytes(sizeOf(event.value))}</small>
-                  <small>#{count(event.revision)}</small>
+                  <small>#{event.revision}</small>
                 </button>
                 {open === id && (
                   <div class="unfolded">

@@ -21,7 +21,7 @@ export const Status = ({ of, error }: { of: Overview; error: ApiError | null }) 
       <div class="facts">
         {of.members.length > 0 && <Votes of={of} />}
         {of.keys !== null && <span title={count(of.keys)}>{of.keys === 1 ? '1 key' : `${compact(of.keys)} keys`}</span>}
-        {of.revision > 0 && <span>revision {count(of.revision)}</span>}
+        {of.revision > 0 && <span>revision {of.revision}</span>}
         {of.backup && <span>{of.backup.text}</span>}
         <span>as of {time(of.at)}</span>
       </div>
