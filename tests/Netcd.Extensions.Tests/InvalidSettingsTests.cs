@@ -69,6 +69,19 @@ public sealed class InvalidSettingsTests : IAsyncLifetime
     }
 
     //END
+    [Fact]
+    public async Task A_listener_that_fails_for_its_own_reasons_does_not_keep_a_change_out_of_the_copy()
+    {
+        using IHost host = await StartAsync();
+        using IDisposable? listener = host.Services.GetRequiredService<IOptionsMonitor<Shop>>()
+            .OnChange(static _ => throw new TimeoutException());
+
+        await _etcd.PutAsync("app/Password", "new");
+
+        await host.UntilAsync(HealthStatus.Degraded, "TimeoutException for Password");
+        Assert.Contains("new", File.ReadAllText(_copy!));
+    }
+
     [Theory]
     [InlineData(Secret)]
     [InlineData("500")]

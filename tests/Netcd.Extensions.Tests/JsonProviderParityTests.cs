@@ -72,14 +72,15 @@ public sealed class JsonProviderParityTests(RunningMember member) : IClassFixtur
     }
 
     [Fact]
-    public async Task A_value_that_fails_to_bind_is_applied_and_reported_once()
+    public async Task A_value_that_fails_to_bind_is_reported_once_and_not_saved()
     {
+        using var folder = new TempFolder();
         await member.Client.PutAsync("bind/Limit", "1");
         ConcurrentQueue<string?> problems = [], reloads = [];
         using var settings = (ConfigurationRoot)Connected().AddEtcd("bind", options =>
         {
             Patient(options);
-            options.OnProblem = problems.Enqueue;
+            (options.LastGoodCopy, options.OnProblem) = (folder["copy.json"], problems.Enqueue);
         }).Build();
         using IDisposable binding = ChangeToken.OnChange(settings.GetReloadToken, () =>
         {
@@ -89,6 +90,7 @@ public sealed class JsonProviderParityTests(RunningMember member) : IClassFixtur
 
         await member.Client.PutAsync("bind/Limit", "ten");
         await Soon.TrueAsync(() => !problems.IsEmpty);
+        Assert.DoesNotContain("ten", File.ReadAllText(folder["copy.json"]));
         await member.Client.PutAsync("bind/Limit", "10");
 
         await Soon.TrueAsync(() => reloads.Contains("10"));

@@ -335,6 +335,7 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
         }
 
         string? failure = null;
+        bool hasUnboundValue = false;
         try
         {
             OnReload();
@@ -344,9 +345,15 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
             // A listener such as IOptionsMonitor could not bind a value. As with a JSON file, the value stays in the
             // configuration and later changes still arrive.
             failure = $"{Subject} has changed, and a listener threw {SettingsError.Describe(e, before, settings)}.";
+            hasUnboundValue = settings.Keys.Any(key => SettingsError.Names(e, key));
         }
 
-        _writer?.Save(snapshot);
+        // A listener may also fail for its own reasons, which must not leave old settings in the copy.
+        if (!hasUnboundValue)
+        {
+            _writer?.Save(snapshot);
+        }
+
         _listenerFailure = failure;
         if (failure is not null)
         {

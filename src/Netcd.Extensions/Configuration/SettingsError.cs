@@ -5,15 +5,16 @@ internal static class SettingsError
 {
     private const int MaxNames = 5;
 
+    /// <summary>Returns whether an exception names a setting in single quotes, as the binder's do.</summary>
+    public static bool Names(Exception error, string key) =>
+        error.Message.Contains($"'{key}'", StringComparison.OrdinalIgnoreCase);
+
     /// <summary>Returns the exception's type, with the settings that it names or else those that changed.</summary>
     public static string Describe(
         Exception error, IDictionary<string, string?> before, IDictionary<string, string?> after)
     {
         string[] all = [.. after.Keys.Union(before.Keys, StringComparer.OrdinalIgnoreCase).Order()];
-
-        // The binder puts the path of the setting in single quotes.
-        string[] names =
-            Array.FindAll(all, key => error.Message.Contains($"'{key}'", StringComparison.OrdinalIgnoreCase));
+        string[] names = Array.FindAll(all, key => Names(error, key));
         if (names.Length == 0)
         {
             names = Array.FindAll(all, HasChanged);

@@ -44,8 +44,7 @@ export function RestoreDeletion({ prefix, revision, close, done }: Props) {
         {error && <Failure error={error} />}
         {plan ? (
           <p>
-            This restores <strong>{plural(plan.restored, 'key')}</strong> deleted at revision {revision}.
-            {leftOut(plan)}
+            This restores <strong>{plural(plan.restored, 'key')}</strong> deleted at revision {revision}.{leftOut(plan)}
           </p>
         ) : (
           !error && <Loading what="the number of keys" lines={2} />
