@@ -20,7 +20,7 @@ internal static class SettingsError
             names = Array.FindAll(all, HasChanged);
         }
 
-        string type = (error as AggregateException)?.InnerException?.GetType().Name ?? error.GetType().Name;
+        string type = ((error as AggregateException)?.Flatten().InnerException ?? error).GetType().Name;
         string more = names.Length > MaxNames ? $" and {names.Length - MaxNames} more" : "";
         return names.Length == 0 ? type : $"{type} for {string.Join(", ", names.Take(MaxNames))}{more}";
 
