@@ -1,3 +1,4 @@
+using Netcd.CommandLine.Settings;
 using Netcd.Etcd.Flags;
 using Netcd.Primitives.GoText;
 

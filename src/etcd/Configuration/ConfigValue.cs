@@ -1,4 +1,5 @@
 using System.Globalization;
+using Netcd.CommandLine.Settings;
 using Netcd.Etcd.Flags;
 
 namespace Netcd.Etcd.Configuration;

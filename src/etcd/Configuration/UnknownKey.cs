@@ -1,3 +1,5 @@
+using Netcd.CommandLine.Settings;
+
 namespace Netcd.Etcd.Configuration;
 
 /// <summary>A key of the configuration file that means nothing.</summary>

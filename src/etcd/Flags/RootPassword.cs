@@ -1,3 +1,4 @@
+using Netcd.CommandLine.Settings;
 using Netcd.Server.Hosting;
 using Netcd.Telemetry.Logging;
 
@@ -65,7 +66,7 @@ internal static class RootPassword
         string problem = $"{path} is empty";
         try
         {
-            password = SettingsFile.ReadText(path).Replace("\r\n", "\n", StringComparison.Ordinal).TrimEnd('\r', '\n');
+            password = SettingsFile.ReadPassword(path);
         }
         catch (SettingsFileException e)
         {

@@ -19,6 +19,7 @@ public sealed class RootPasswordSettingTests
     [InlineData("\uFEFFfrom a file\r\n", "from a file")]
     [InlineData(" from\\a file\n", " from\\a file")]
     [InlineData("\n", null)]
+    [InlineData(" \t\r\n \n", null)]
     [InlineData(null, null)]
     public void A_file_takes_precedence_and_must_have_a_password(string? content, string? password)
     {

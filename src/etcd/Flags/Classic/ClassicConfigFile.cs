@@ -1,3 +1,4 @@
+using Netcd.CommandLine.Settings;
 using Netcd.Telemetry.Logging;
 using Tomlyn.Parsing;
 using Tomlyn.Syntax;

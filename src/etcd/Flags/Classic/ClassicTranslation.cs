@@ -1,3 +1,4 @@
+using Netcd.CommandLine.Settings;
 using Netcd.Primitives.GoText;
 using Netcd.Telemetry.Logging;
 

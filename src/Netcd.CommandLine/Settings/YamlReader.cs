@@ -1,8 +1,8 @@
-using Netcd.Etcd.Flags;
+using Netcd.Primitives.GoText;
 using SharpYaml;
 using SharpYaml.Events;
 
-namespace Netcd.Etcd.Configuration;
+namespace Netcd.CommandLine.Settings;
 
 /// <summary>
 /// Reads the first document of a YAML (or JSON) text into <see cref="YamlNode"/>s, with the types that etcd's YAML library gives to plain
@@ -11,28 +11,49 @@ namespace Netcd.Etcd.Configuration;
 internal sealed class YamlReader
 {
     private const int MaxNodes = 100_000;
+    private const int MaxLiteralNodes = 2_000_000;
     private const int MaxDepth = 100;
 
     private readonly EventReader _parser;
+    private readonly bool _isLiteral;
     private readonly Dictionary<string, YamlNode> _anchors = new(StringComparer.Ordinal);
     private readonly Stack<int> _open = new();
     private int _nodes;
 
-    private YamlReader(IParser parser) => _parser = new EventReader(parser);
+    private YamlReader(IParser parser, bool isLiteral) => (_parser, _isLiteral) = (new EventReader(parser), isLiteral);
 
     /// <summary>Line of the innermost bracket or brace that is open; 0 for none.</summary>
     private int OpenBracket => _open.TryPeek(out int line) ? line : 0;
 
     /// <summary>Reads a text; an empty one is null.</summary>
     /// <exception cref="SettingsFileException">The text is no YAML, or holds more than 100,000 nodes.</exception>
-    public static YamlNode Read(string text)
+    public static YamlNode Read(string text) => Read(text, isLiteral: false);
+
+    /// <summary>
+    /// Reads a text of names and keys. Every scalar except null is a string as it was written, and nothing is dropped:
+    /// a repeated key, an unknown tag and a second document are errors.
+    /// </summary>
+    /// <exception cref="SettingsFileException">The text is not such YAML, or is too large.</exception>
+    public static YamlNode ReadLiteral(string text) => Read(text, isLiteral: true);
+
+    private static YamlNode Read(string text, bool isLiteral)
     {
         // This parser descends from libyaml, as etcd's does, so it accepts the same departures from the standard.
-        var reader = new YamlReader(Parser.CreateParser(new StringReader(text), 2 * MaxDepth));
+        var reader = new YamlReader(Parser.CreateParser(new StringReader(text), 2 * MaxDepth), isLiteral);
         try
         {
             reader._parser.Expect<StreamStart>();
-            return reader._parser.Allow<DocumentStart>() is not null ? reader.ReadNode(0) : YamlNode.Null;
+            YamlNode root = reader._parser.Allow<DocumentStart>() is not null ? reader.ReadNode(0) : YamlNode.Null;
+            while (isLiteral && reader._parser.Allow<DocumentEnd>() is not null
+                && reader._parser.Allow<DocumentStart>() is { } next)
+            {
+                if (reader.ReadNode(0).Kind != YamlKind.Null)
+                {
+                    throw YamlMistake.At(next.Start.Line + 1, "a second document begins here; merge it with the first");
+                }
+            }
+
+            return root;
         }
         catch (YamlException e)
         {
@@ -42,7 +63,7 @@ internal sealed class YamlReader
 
     private YamlNode ReadNode(int depth)
     {
-        if (++_nodes > MaxNodes || depth > MaxDepth)
+        if (++_nodes > (_isLiteral ? MaxLiteralNodes : MaxNodes) || depth > MaxDepth)
         {
             throw new SettingsFileException("error converting YAML to JSON: yaml: document is too large or too deep");
         }
@@ -56,7 +77,7 @@ internal sealed class YamlReader
 
         if (_parser.Allow<Scalar>() is { } scalar)
         {
-            return Keep(scalar, YamlScalar.Resolve(scalar));
+            return Keep(scalar, _isLiteral ? YamlScalar.Literal(scalar) : YamlScalar.Resolve(scalar));
         }
 
         if (_parser.Allow<SequenceStart>() is { } sequence)
@@ -65,7 +86,8 @@ internal sealed class YamlReader
             Open(sequence.Style == YamlStyle.Flow, sequence);
             while (_parser.Allow<SequenceEnd>() is null)
             {
-                items.Add(ReadNode(depth + 1));
+                int line = _parser.Peek<ParsingEvent>()!.Start.Line + 1;
+                items.Add(ReadNode(depth + 1) with { Line = line });
             }
 
             Close(sequence.Style == YamlStyle.Flow);
@@ -96,6 +118,11 @@ internal sealed class YamlReader
             if (key.Kind is YamlKind.Array or YamlKind.Object or YamlKind.Null)
             {
                 throw new SettingsFileException("error converting YAML to JSON: unsupported map key of type: " + key.KindName, line);
+            }
+
+            if (_isLiteral && members.TryGetValue(key.Text, out YamlNode? first))
+            {
+                throw YamlMistake.At(line, $"{GoQuote.Quote(key.Text)} appears twice; merge it with line {first.Line}");
             }
 
             members[key.Text] = value with { Line = line };

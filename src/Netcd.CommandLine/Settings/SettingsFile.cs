@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Netcd.Etcd.Flags;
+namespace Netcd.CommandLine.Settings;
 
 /// <summary>Reads the text of a file that people edit: UTF-8 with or without a byte-order mark, or UTF-16 and UTF-32 with one.</summary>
 internal static class SettingsFile
@@ -34,6 +34,12 @@ internal static class SettingsFile
             throw new SettingsFileException(Directory.Exists(path) ? $"read {path}: is a directory" : $"open {path}: {Reason(e)}", 0, e);
         }
     }
+
+    /// <summary>Returns the password in a file, without final line breaks. Only white space counts as empty.</summary>
+    /// <inheritdoc cref="ReadText"/>
+    public static string ReadPassword(string path) => ReadText(path) is var text && string.IsNullOrWhiteSpace(text)
+        ? ""
+        : text.Replace("\r\n", "\n", StringComparison.Ordinal).TrimEnd('\r', '\n');
 
     private static string Reason(Exception e) => e switch
     {

@@ -1,11 +1,10 @@
 using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
-using Netcd.Etcd.Flags;
 using Netcd.Primitives.GoText;
 using SharpYaml.Events;
 
-namespace Netcd.Etcd.Configuration;
+namespace Netcd.CommandLine.Settings;
 
 /// <summary>Type and JSON text of a YAML scalar, as the YAML 1.1 rules of etcd's library have it. Pure.</summary>
 internal static class YamlScalar
@@ -40,6 +39,18 @@ internal static class YamlScalar
                 return ResolveNumber(text) ?? new YamlNode(YamlKind.String, text);
         }
     }
+
+    /// <summary>Returns a scalar as null or as a string, which for bytes is a <see cref="ByteText"/>.</summary>
+    /// <exception cref="SettingsFileException">It has an unknown tag, or invalid base64.</exception>
+    public static YamlNode Literal(Scalar scalar) => scalar.Tag switch
+    {
+        null when scalar is { IsPlainImplicit: true, Value: "" or "~" or "null" or "Null" or "NULL" } => YamlNode.Null,
+        null or "tag:yaml.org,2002:str" => new YamlNode(YamlKind.String, scalar.Value),
+        "tag:yaml.org,2002:binary" when scalar.Value.Length > 0 && Base64.IsValid(scalar.Value) =>
+            new YamlNode(YamlKind.String, ByteText.FromBytes(Convert.FromBase64String(scalar.Value))),
+        _ => throw YamlMistake.At(
+            scalar.Start.Line + 1, "the only supported tag is !!binary with base64; quote a value that begins with !"),
+    };
 
     private static YamlNode? ResolveNumber(string text)
     {

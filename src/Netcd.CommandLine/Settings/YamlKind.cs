@@ -1,4 +1,4 @@
-namespace Netcd.Etcd.Configuration;
+namespace Netcd.CommandLine.Settings;
 
 /// <summary>What a YAML node is, in JSON's terms.</summary>
 internal enum YamlKind

@@ -1,7 +1,6 @@
-using Netcd.Etcd.Flags;
 using SharpYaml;
 
-namespace Netcd.Etcd.Configuration;
+namespace Netcd.CommandLine.Settings;
 
 /// <summary>Says what is wrong with a YAML text and in which line, in the words of etcd's YAML library. Pure.</summary>
 internal static class YamlMistake
@@ -29,8 +28,11 @@ internal static class YamlMistake
     public static SettingsFileException At(int line, string cause, int bracket = 0, Exception? inner = null) =>
         new(
             $"error converting YAML to JSON: yaml: line {line}: "
-            + $"{cause}{(bracket == 0 ? "" : $" (the opening bracket is on line {bracket})")}",
-            line, inner);
+            + cause + Opening(bracket),
+            line, inner)
+        { Cause = cause + Opening(bracket) };
+
+    private static string Opening(int bracket) => bracket == 0 ? "" : $" (the opening bracket is on line {bracket})";
 
     // Without the part that tells what the parser was doing.
     private static string Words(string cause)

@@ -1,4 +1,4 @@
-namespace Netcd.Etcd.Flags;
+namespace Netcd.CommandLine.Settings;
 
 /// <summary>A file with settings cannot be used.</summary>
 /// <param name="message">Why, in etcd's words where it has some.</param>
@@ -8,4 +8,11 @@ internal sealed class SettingsFileException(string message, int line = 0, Except
 {
     /// <summary>Line of the mistake, from 1; 0 when the whole file is meant.</summary>
     public int Line { get; } = line;
+
+    /// <summary>The message without the prefix that etcd gives it, for a file that etcd does not have.</summary>
+    public string Cause
+    {
+        get => field ?? Message;
+        init;
+    }
 }

@@ -1,4 +1,4 @@
-namespace Netcd.Etcd.Configuration;
+namespace Netcd.CommandLine.Settings;
 
 /// <summary>A YAML node after conversion to JSON's types. Immutable.</summary>
 /// <param name="Kind">What it is.</param>
@@ -8,7 +8,7 @@ internal sealed record YamlNode(YamlKind Kind, string Text)
     /// <summary>A null.</summary>
     public static readonly YamlNode Null = new(YamlKind.Null, "");
 
-    /// <summary>Line of its key, from 1; 0 without a key.</summary>
+    /// <summary>Line of its key or of its item in a list, from 1; 0 for the root.</summary>
     public int Line { get; init; }
 
     /// <summary>Elements of a list.</summary>
