@@ -155,6 +155,30 @@ internal sealed class Authority : IDisposable
         folder.Write(name + ".crt", Pem(made));
     }
 
+    /// <summary>Returns a revocation list in DER, which every version of etcd reads.</summary>
+    /// <param name="serials">The serial numbers in hexadecimal.</param>
+    public byte[] SignRevocations(IEnumerable<string> serials)
+    {
+        DateTimeOffset now = DateTimeOffset.UtcNow;
+        var list = new CertificateRevocationListBuilder();
+        foreach (string serial in serials)
+        {
+            list.AddEntry(Convert.FromHexString(serial), now - ClockSkew);
+        }
+
+        using ECDsa key = _certificate.GetECDsaPrivateKey()
+            ?? throw new InitException("the CA's key is not an ECDSA key, so etcd init cannot sign with it");
+        return list.Build(
+            _certificate.SubjectName,
+            X509SignatureGenerator.CreateForECDsa(key),
+            crlNumber: now.ToUnixTimeMilliseconds(),
+            nextUpdate: End > now ? End : now,
+            HashAlgorithmName.SHA256,
+            X509AuthorityKeyIdentifierExtension.CreateFromCertificate(
+                _certificate, includeKeyIdentifier: true, includeIssuerAndSerial: false),
+            thisUpdate: now - ClockSkew);
+    }
+
     /// <inheritdoc/>
     public void Dispose() => _certificate.Dispose();
 

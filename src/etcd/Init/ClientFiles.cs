@@ -40,10 +40,18 @@ internal sealed partial class ClientFiles(InitFolder folder, InitSettings settin
     }
 
     /// <summary>Writes the missing files of the clients that the command line names.</summary>
-    public void Write(Authority authority, IReadOnlyList<PlannedMember> members, DateTimeOffset end)
+    /// <remarks>A revoked certificate counts as missing.</remarks>
+    public void Write(
+        Authority authority, RevocationFiles revocations, IReadOnlyList<PlannedMember> members, DateTimeOffset end)
     {
         foreach (string client in _named)
         {
+            if (revocations.IsRevoked(client))
+            {
+                File.Delete(folder.PathOf(FileOf(client, "client.key")));
+                File.Delete(folder.PathOf(FileOf(client, "client.crt")));
+            }
+
             authority.Issue(folder, FileOf(client, "client"), settings.Clients.Contains(client) ? "" : client, [], end);
             folder.Write(FileOf(client, "ca.crt"), authority.Certificate);
             string directory = folder.FullPathOf($"{InitFolder.Clients}/{client}");

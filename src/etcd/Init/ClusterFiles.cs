@@ -14,6 +14,12 @@ internal sealed class ClusterFiles(InitFolder folder, InitSettings settings)
     /// <summary>The files of the clients.</summary>
     public ClientFiles Clients { get; } = new(folder, settings);
 
+    /// <summary>The list of revoked certificates.</summary>
+    public RevocationFiles Revocations { get; } = new(folder, settings.Revoked);
+
+    /// <summary>The location and the key of the backup.</summary>
+    public BackupFiles Backup { get; } = new(folder, settings.BackupTo);
+
     /// <summary>The settings that new members take over from the existing ones.</summary>
     public InheritedSettings Inherited { get; } = new();
 
@@ -46,6 +52,8 @@ internal sealed class ClusterFiles(InitFolder folder, InitSettings settings)
         Check();
         FindReplacement();
         Clients.Check();
+        Revocations.Read(Found);
+        Backup.Read(Found, Members[0].IsLocal);
         DateTimeOffset end = DateTimeOffset.UtcNow.AddDays(settings.Days);
         using var clients = Authority.Open(folder, "ca", "etcd clients and servers", end);
         using var peers = Authority.Open(folder, "peer-ca", "etcd members", end);
@@ -65,7 +73,9 @@ internal sealed class ClusterFiles(InitFolder folder, InitSettings settings)
             folder.Write(member.Name + "/peer-ca.crt", peers.Certificate);
         }
 
-        Clients.Write(clients, Members, end);
+        Revocations.Write(clients, Members);
+        Backup.Write(Members);
+        Clients.Write(clients, Revocations, Members, end);
         if (Found.Count < Members.Count)
         {
             Clients.UpdateEndpoints(Members);
@@ -80,7 +90,10 @@ internal sealed class ClusterFiles(InitFolder folder, InitSettings settings)
             Installation place = PlaceOf(member);
             folder.Write($"{member.Name}/{place.Unit}", MemberTexts.Unit(place));
             string generated = MemberTexts.Configuration(member, place, listed, _token, joins);
-            folder.Write(ConfigurationOf(member), Inherited.ApplyTo(generated));
+            if (member.IsNew)
+            {
+                folder.Write(ConfigurationOf(member), Inherited.ApplyTo(generated, place.ConfigDir));
+            }
         }
 
         return end < clients.End ? end : clients.End;
@@ -103,7 +116,11 @@ internal sealed class ClusterFiles(InitFolder folder, InitSettings settings)
         string program = path is "/usr/bin/etcd" || (isInPlace && Path.GetFileName(path) == "etcd") ? path! : "etcd";
         return new Installation(
             config, data, program, isInPlace ? Environment.UserName : "etcd",
-            isInPlace && Members.Count > 1 ? $"etcd-{member.Name}.service" : "etcd.service", isInPlace);
+            isInPlace && Members.Count > 1 ? $"etcd-{member.Name}.service" : "etcd.service", isInPlace)
+        {
+            BackupTo = Backup.Location,
+            HasBackupKey = Backup.HasKey,
+        };
     }
 
     private static string Choose(params string[] paths) => paths.First(static path => path.Length > 0);
@@ -138,6 +155,10 @@ internal sealed class ClusterFiles(InitFolder folder, InitSettings settings)
                 ClientUrl = file.Settings["advertise-client-urls"].Text,
                 ConfigDir = Path.GetDirectoryName(file.Settings["cert-file"].Text) ?? "",
                 DataDir = file.Settings["data-dir"].Text,
+                IsNew = false,
+                CrlFile = file.Settings["client-crl-file"].Text,
+                BackupTo = file.Settings["backup-to"].Text,
+                BackupKeyFile = file.Settings["backup-key-file"].Text,
             });
             Inherited.Add(found[^1], File.ReadAllText(path));
         }

@@ -17,6 +17,8 @@ internal sealed partial class InitCommand(StandardStreams streams)
     private const string Dir = "dir";
     private const string User = "user";
     private const string Client = "client";
+    private const string Revoke = "revoke";
+    private const string BackupTo = "backup-to";
     private const string Days = "days";
     private const string ConfigDir = "config-dir";
     private const string DataDir = "data-dir";
@@ -30,6 +32,8 @@ internal sealed partial class InitCommand(StandardStreams streams)
         new(User, FlagKind.List, "", "comma-separated users who get a certificate in addition to root"),
         new(Client, FlagKind.List, "",
             "clients who get a certificate without a user name, for password logins"),
+        new(Revoke, FlagKind.List, "", "comma-separated users or clients whose current certificate is revoked"),
+        Flag.Text(BackupTo, "directory or s3://BUCKET/PREFIX for the encrypted backup of a new cluster"),
         Flag.Number(Days, "number of days for which new certificates are valid", 3650),
         Flag.Text(ConfigDir,
             "configuration directory on the machines (default /etc/etcd, or under --dir for local members)"),
@@ -77,17 +81,26 @@ internal sealed partial class InitCommand(StandardStreams streams)
         long days = values.Int64(Days);
         string[] users = values.List(User);
         string[] clients = values.List(Client);
-        string? badUser = users.Concat(clients).FirstOrDefault(static user => !UserName().IsMatch(user));
+        string[] revoked = values.List(Revoke);
+        string? badUser = users.Concat(clients).Concat(revoked)
+            .FirstOrDefault(static user => !UserName().IsMatch(user));
         string? badPath = ((string[])[ConfigDir, DataDir]).FirstOrDefault(name => values.Text(name) is { Length: > 0 } path && !path.StartsWith('/'));
         string error = days is < 1 or > MaxDays ? $"--{Days} must be between 1 and {MaxDays}"
             : badUser is not null ? $"\"{badUser}\" cannot be the name of a client. Use letters, digits and -_.@"
             : badPath is not null ? $"--{badPath} is a path on the machines of the cluster and must begin with /"
             : users.Append(ClientFiles.Administrator).Intersect(clients).FirstOrDefault() is { } both ? $"{both} cannot have both a certificate that names a user and one that does not"
             : values.Text(Dir).Length == 0 ? $"--{Dir} needs a directory"
+            : values.IsSet(Revoke) && revoked.Length == 0 ? $"--{Revoke} needs the name of a user or a client"
+            : values.IsSet(BackupTo) && values.Text(BackupTo).Length == 0
+                ? $"--{BackupTo} needs a directory or a bucket"
             : "";
         return error.Length > 0
             ? throw new InitException(error)
-            : new InitSettings([.. words.Select(PlannedMember.Parse)], users, clients, days, values.Text(ConfigDir).TrimEnd('/'), values.Text(DataDir).TrimEnd('/'));
+            : new InitSettings([.. words.Select(PlannedMember.Parse)], users, clients, days, values.Text(ConfigDir).TrimEnd('/'), values.Text(DataDir).TrimEnd('/'))
+            {
+                Revoked = revoked,
+                BackupTo = values.Text(BackupTo),
+            };
     }
 
     private int Refuse(string problem)
@@ -108,8 +121,8 @@ internal sealed partial class InitCommand(StandardStreams streams)
           etcd init [flags] [NAME=ADDRESS ...]
 
         Examples:
-          Three machines:
-            etcd init --dir out a=10.0.0.1 b=10.0.0.2 c=10.0.0.3
+          Three machines, with an encrypted backup:
+            etcd init --dir out --backup-to /mnt/backups a=10.0.0.1 b=10.0.0.2 c=10.0.0.3
 
           One server on this machine:
             etcd init --dir out
@@ -120,6 +133,10 @@ internal sealed partial class InitCommand(StandardStreams streams)
           Add a user, or grow to five members:
             etcd init --dir out --user alice
             etcd init --dir out d=10.0.0.4 e=10.0.0.5
+
+          Revoke the certificate in out/clients/alice, or revoke it and issue a new one (root always gets one):
+            etcd init --dir out --revoke alice
+            etcd init --dir out --revoke alice --user alice
 
           Replace member c with a new machine:
             test -d out/ca && mv out/c c.old

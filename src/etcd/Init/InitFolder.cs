@@ -86,6 +86,25 @@ internal sealed class InitFolder(string path)
         }
     }
 
+    /// <summary>Creates or replaces a file that is not secret. A running member never sees a part of it.</summary>
+    /// <param name="file">Relative to the directory. Its own directory must exist.</param>
+    /// <param name="content">The new content.</param>
+    public void Replace(string file, byte[] content)
+    {
+        List<string> changes = Has(file) ? Updated : Written;
+        string next = $"{PathOf(file)}.{System.IO.Path.GetRandomFileName()}.new";
+        File.WriteAllBytes(next, content);
+        if (!OperatingSystem.IsWindows())
+        {
+            // The member may run as another user, who must be able to read the file whatever the umask is.
+            File.SetUnixFileMode(
+                next, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
+        }
+
+        File.Move(next, PathOf(file), overwrite: true);
+        changes.Add(file);
+    }
+
     /// <summary>Makes a folder, and those above it that are missing, for this user only: there will be keys in it.</summary>
     private static void CreateFolder(string folder)
     {

@@ -14,4 +14,10 @@ internal sealed record Installation(string ConfigDir, string DataDir, string Pro
 
     /// <summary>The default data directory, which systemd creates.</summary>
     public const string StateDirectory = "/var/lib/etcd";
+
+    /// <summary>The location of the backup, or an empty string.</summary>
+    public string BackupTo { get; init; } = "";
+
+    /// <summary>Whether the key of the backup is among the member's files.</summary>
+    public bool HasBackupKey { get; init; }
 }

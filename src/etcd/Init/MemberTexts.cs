@@ -33,6 +33,9 @@ internal static class MemberTexts
           key-file: {Yaml(place.ConfigDir + "/server.key")}
           trusted-ca-file: {Yaml(place.ConfigDir + "/ca.crt")}
           client-cert-auth: true
+          # `etcd init --revoke` maintains this list. It is merged in, so that a crl-file of your own takes precedence.
+          <<:
+            crl-file: {Yaml($"{place.ConfigDir}/{RevocationFiles.FileName}")}
 
         # Peers have their own CA, so that a client cannot impersonate a member.
         listen-peer-urls: {Yaml(member.ListenPeerUrl)}
@@ -58,7 +61,7 @@ internal static class MemberTexts
         # Old values are compacted early if they would otherwise fill the quota.
         auto-compaction-size: auto
 
-        """;
+        """ + Backup(place);
 
     /// <summary>Its systemd unit, which packages install too.</summary>
     public static string Unit(Installation place) =>
@@ -107,7 +110,7 @@ internal static class MemberTexts
         SystemCallErrorNumber=EPERM
         SystemCallFilter=@system-service
         UMask=0077
-        {Storage(place)}
+        {Storage(place)}{BackupStorage(place)}
 
         [Install]
         WantedBy=multi-user.target
@@ -133,17 +136,31 @@ internal static class MemberTexts
         $"# Members: {string.Join(' ', members.Select(static m => m.Name))}\n"
         + $"export ETCDCTL_ENDPOINTS={ShellText.Quote(string.Join(',', members.Select(static m => m.ClientUrl)))}";
 
+    private static string Backup(Installation place) => !place.HasBackupKey ? "" :
+        $"""
+
+        # Every change is backed up. A directory must also be in ReadWritePaths= of the systemd unit.
+        backup-to: {Yaml(place.BackupTo)}
+        backup-key-file: {Yaml($"{place.ConfigDir}/{BackupFiles.KeyFile}")}
+
+        """;
+
+    // With the dash, a missing directory fails only the backup, and not the start.
+    private static string BackupStorage(Installation place) =>
+        place.BackupTo.StartsWith('/') ? $"\nReadWritePaths={Systemd("-" + place.BackupTo)}" : "";
+
     // systemd makes its own state directory; another one must be there.
     private static string Storage(Installation place) => place.DataDir == Installation.StateDirectory
         ? "StateDirectory=etcd\nStateDirectoryMode=0700"
         : $"ReadWritePaths={Systemd(place.IsInPlace ? place.ConfigDir : place.DataDir)}";
 
     private static bool IsBelowHome(Installation place) =>
-        ((string[])[place.ConfigDir, place.DataDir, place.Program]).Any(static path => path.StartsWith("/home/", StringComparison.Ordinal) || path.StartsWith("/root/", StringComparison.Ordinal));
+        ((string[])[place.ConfigDir, place.DataDir, place.Program, place.BackupTo]).Any(static path => path.StartsWith("/home/", StringComparison.Ordinal) || path.StartsWith("/root/", StringComparison.Ordinal));
 
     private static string Systemd(string path) => path.Replace("%", "%%") is var word && word.Any(char.IsWhiteSpace) ? $"\"{word}\"" : word;
 
-    private static string Yaml(string text) => text.All(static c => char.IsAsciiLetterOrDigit(c) || "/._-=,:[]".Contains(c)) && !text.All(static c => char.IsAsciiDigit(c) || c is '.' or '_' or '-')
+    /// <summary>Returns a string as a YAML scalar.</summary>
+    public static string Yaml(string text) => text.All(static c => char.IsAsciiLetterOrDigit(c) || "/._-=,:[]".Contains(c)) && !text.All(static c => char.IsAsciiDigit(c) || c is '.' or '_' or '-')
         && text.ToLowerInvariant() is not ("true" or "false" or "yes" or "no" or "on" or "off" or "null" or "y" or "n")
         ? text
         : $"'{text.Replace("'", "''")}'";

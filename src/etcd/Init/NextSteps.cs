@@ -15,9 +15,21 @@ internal sealed class NextSteps(InitFolder folder, ClusterFiles files, long days
     /// <param name="end">When the new certificates expire.</param>
     public string Describe(DateTimeOffset end)
     {
-        if (folder.Written.Count == 0)
+        if (folder.Written.Count == 0 && files.Revocations.Revoked.Count == 0)
         {
             return $"{folder.Path} is already complete; nothing was changed.\n";
+        }
+
+        if (files.Revocations.Revoked.Count > 0)
+        {
+            Revoke();
+            if (folder.Written.TrueForAll(
+                static file => file.EndsWith(RevocationFiles.FileName, StringComparison.Ordinal)))
+            {
+                return _text.ToString();
+            }
+
+            Line("");
         }
 
         string expiry = $"Certificates are valid until {end.UtcDateTime:yyyy-MM-dd}.";
@@ -52,6 +64,14 @@ internal sealed class NextSteps(InitFolder folder, ClusterFiles files, long days
         string authorities = folder.PathOf(InitFolder.Authorities);
         Line($"\nStore {authorities} away from the servers. Its keys can create members and users.");
         Line("Put it back before you run etcd init on this directory again.");
+        if (folder.Written.Contains(BackupFiles.Original))
+        {
+            Line($"Keep {folder.PathOf(BackupFiles.Original)}, because the backup cannot be restored without it.");
+            Line(files.Backup.Location.Contains("://", StringComparison.Ordinal)
+                ? "Each member needs AWS credentials for the bucket, for example from an instance role."
+                : $"A backup in {files.Backup.Location} outlives a machine only if that is a mount of other storage.");
+        }
+
         if (files.Members.Count is var count && count % 2 == 0)
         {
             Line($"{count} members tolerate no more failures than {count - 1}. Prefer an odd number.");
@@ -96,12 +116,16 @@ internal sealed class NextSteps(InitFolder folder, ClusterFiles files, long days
         string[] createData = place.DataDir == Installation.StateDirectory
             ? []
             : [$"install -d -o etcd -g etcd -m 700 {ShellText.Quote(place.DataDir)}"];
+        string backups = ShellText.Quote(place.BackupTo);
+        string[] createBackups =
+            place.BackupTo.StartsWith('/') ? [$"test -d {backups} || install -d -o etcd -g etcd -m 700 {backups}"] : [];
         Step(
             $"Start, as root on {(members.Length > 1 ? "each machine" : members[0].Address)}:",
             [
                 "id etcd || useradd --system --user-group etcd",
                 $"chown -R etcd: {ShellText.Quote(place.ConfigDir)}",
                 .. createData,
+                .. createBackups,
                 $"systemctl enable --now --no-block {ShellText.Quote($"{place.ConfigDir}/{place.Unit}")}",
             ]);
     }
@@ -124,7 +148,8 @@ internal sealed class NextSteps(InitFolder folder, ClusterFiles files, long days
             Line($"\nNot copied, because the value depends on the member: {string.Join(", ", omitted)}.");
         }
 
-        Line($"\nAdd any setting that is missing in the new {Installation.ConfigFile}, such as a backup location.");
+        string example = files.Backup.Location.Length == 0 ? ", such as a backup location" : "";
+        Line($"\nAdd any setting that is missing in the new {Installation.ConfigFile}{example}.");
         Step("Connect to the cluster:", Source(ClientFiles.Administrator));
         if (files.Replaced is { } old)
         {
@@ -151,6 +176,36 @@ internal sealed class NextSteps(InitFolder folder, ClusterFiles files, long days
         }
     }
 
+    private void Revoke()
+    {
+        foreach ((string client, string serial) in files.Revocations.Revoked)
+        {
+            Line($"Revoked the certificate of {client} with the serial number {serial}.");
+        }
+
+        PlannedMember[] remote = [.. files.Found.Where(member => !files.PlaceOf(member).IsInPlace)];
+        if (remote.Length > 0)
+        {
+            Step(
+                "The members accept it until you copy the revocation list to their machines:",
+                remote.Select(member => Copy(
+                    member, RevocationFiles.FileName, " && chown -R etcd: " + ShellText.Quote(member.ConfigDir))));
+        }
+
+        foreach (PlannedMember member in files.Revocations.Unprepared)
+        {
+            string path = folder.PathOf($"{member.Name}/{Installation.ConfigFile}");
+            string copy = remote.Contains(member) ? "Add the same line on its machine, and" : "Now";
+            Line($"\n{member.Name} had no revocation list, so crl-file was added to {path}.");
+            Line($"{copy} restart {member.Name} once `etcdctl member can-stop {member.Name}` allows it.");
+        }
+
+        if (files.Revocations.Unprepared.Count == 0)
+        {
+            Line("\nA member that has the new list refuses the certificate without a restart.");
+        }
+    }
+
     private void Renew(DateTimeOffset end)
     {
         bool isExtended = folder.Updated.Exists(static file => file.EndsWith("ca.crt", StringComparison.Ordinal));
@@ -173,7 +228,8 @@ internal sealed class NextSteps(InitFolder folder, ClusterFiles files, long days
         }
 
         Line("\nMembers use the new certificates for their next connections, without a restart.");
-        (string Name, bool IsUser)[] old = [.. files.Clients.ExpiringBefore(end.AddDays(-1))];
+        (string Name, bool IsUser)[] old =
+            [.. files.Clients.ExpiringBefore(end.AddDays(-1)).Where(c => !files.Revocations.IsRevoked(c.Name))];
         if (old.Length > 0)
         {
             IEnumerable<string> paths =

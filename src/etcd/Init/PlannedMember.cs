@@ -32,6 +32,18 @@ internal sealed partial record PlannedMember(string Name, string Address)
     /// <summary>The data directory on its machine, or empty if the member is new.</summary>
     public string DataDir { get; init; } = "";
 
+    /// <summary>Whether it has no configuration yet.</summary>
+    public bool IsNew { get; init; } = true;
+
+    /// <summary>The revocation list for clients in its configuration, or empty.</summary>
+    public string CrlFile { get; init; } = "";
+
+    /// <summary>The backup location in its configuration, or empty.</summary>
+    public string BackupTo { get; init; } = "";
+
+    /// <summary>The key file of the backup in its configuration, or empty.</summary>
+    public string BackupKeyFile { get; init; } = "";
+
     /// <summary>Where the other members reach it.</summary>
     public string PeerUrl
     {

@@ -1,0 +1,117 @@
+using System.Security.Cryptography.X509Certificates;
+using Netcd.Server.Tls;
+using Netcd.Telemetry.Logging;
+
+namespace Netcd.Etcd.Init;
+
+/// <summary>Maintains the list of revoked client certificates, of which the CA and every member have a copy.</summary>
+/// <param name="folder">The directory of the cluster.</param>
+/// <param name="clients">The clients whose certificates this run revokes.</param>
+internal sealed class RevocationFiles(InitFolder folder, IReadOnlyList<string> clients)
+{
+    /// <summary>The name of each copy.</summary>
+    public const string FileName = "ca.crl";
+
+    private const string Original = $"{InitFolder.Authorities}/{FileName}";
+
+    private readonly SortedSet<string> _serials = new(StringComparer.Ordinal);
+
+    /// <summary>The clients whose certificates this run revokes, with the serial numbers.</summary>
+    public List<(string Client, string Serial)> Revoked { get; } = [];
+
+    /// <summary>The members that have no revocation list in their configuration before this run.</summary>
+    public List<PlannedMember> Unprepared { get; } = [];
+
+    /// <summary>Reads the earlier revocations, and checks that the new ones can take effect.</summary>
+    /// <exception cref="InitException">A list is damaged, a client is unknown, or a member has its own.</exception>
+    public void Read(IReadOnlyList<PlannedMember> found)
+    {
+        // Every copy counts, so that an older ca directory from the safe cannot undo a revocation.
+        foreach (string path in folder.Find(FileName).Append(folder.PathOf(Original)).Where(File.Exists))
+        {
+            try
+            {
+                _serials.UnionWith(new RevocationList(path, NullLog.Instance).Serials);
+            }
+            catch (InvalidDataException e)
+            {
+                throw new InitException($"{e.Message}. Remove it, and this command restores it from the other copies");
+            }
+        }
+
+        foreach (string client in clients.Distinct())
+        {
+            string serial = SerialOf(client) ?? throw UnknownClient(client);
+            Revoked.Add((client, serial));
+            _serials.Add(serial);
+        }
+
+        foreach (PlannedMember member in found.Where(member => clients.Count > 0 && !UsesCopy(member)))
+        {
+            string path = folder.PathOf($"{member.Name}/{Installation.ConfigFile}");
+            if (member.CrlFile.Length > 0 || WithList(File.ReadAllText(path), member) is null)
+            {
+                string now = member.CrlFile.Length > 0 ? $"the revocation list {member.CrlFile}" : "no revocation list";
+                throw new InitException(
+                    $"member {member.Name} uses {now}, so it would still accept the certificate. Revoke it with your "
+                    + $"own tools, or set crl-file to {CopyOf(member)} in {path}. The serial numbers in any earlier "
+                    + $"list carry over if you save that list as {folder.PathOf(Original)}");
+            }
+
+            Unprepared.Add(member);
+        }
+    }
+
+    /// <summary>Returns whether a client has a certificate that is revoked.</summary>
+    public bool IsRevoked(string client) => _serials.Count > 0 && SerialOf(client) is { } s && _serials.Contains(s);
+
+    /// <summary>Writes all copies after a revocation, and otherwise those that members need and lack.</summary>
+    public void Write(Authority authority, IReadOnlyList<PlannedMember> members)
+    {
+        string[] copies =
+        [
+            .. from member in members
+               let file = $"{member.Name}/{FileName}"
+               where clients.Count > 0 || member.IsNew || (UsesCopy(member) && !folder.Has(file))
+               select file,
+        ];
+        if (copies.Length == 0)
+        {
+            return;
+        }
+
+        byte[] list = authority.SignRevocations(_serials);
+        foreach (string file in copies.Prepend(Original))
+        {
+            folder.Replace(file, list);
+        }
+
+        foreach (PlannedMember member in Unprepared)
+        {
+            folder.Update(folder.PathOf($"{member.Name}/{Installation.ConfigFile}"), text => WithList(text, member)!);
+        }
+    }
+
+    private static string CopyOf(PlannedMember member) => $"{member.ConfigDir}/{FileName}";
+
+    private static bool UsesCopy(PlannedMember member) =>
+        member.CrlFile.Replace('\\', '/') == CopyOf(member).Replace('\\', '/');
+
+    private static string? WithList(string configuration, PlannedMember member) =>
+        TlsSection.Set(configuration, TlsSection.Clients, "crl-file", MemberTexts.Yaml(CopyOf(member)));
+
+    private string? SerialOf(string client)
+    {
+        string file = ClientFiles.FileOf(client, "client.crt");
+        using X509Certificate2? certificate =
+            folder.Has(file) ? X509CertificateLoader.LoadCertificateFromFile(folder.PathOf(file)) : null;
+        return certificate is null ? null : RevocationList.SerialsOf(certificate, null)[0];
+    }
+
+    private InitException UnknownClient(string client)
+    {
+        string[] known = [.. folder.Find("client.crt").Select(static p => Path.GetFileName(Path.GetDirectoryName(p)!))];
+        return new InitException($"{folder.PathOf(ClientFiles.FileOf(client, ""))} has no certificate. "
+            + (known.Length > 0 ? $"The clients are {string.Join(", ", known)}" : "Check --dir"));
+    }
+}
