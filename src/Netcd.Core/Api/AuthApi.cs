@@ -304,6 +304,13 @@ internal sealed class AuthApi
     /// <returns><see cref="EtcdError.AuthFailed"/> for a mismatch. Any other error means it was not compared.</returns>
     internal async Task<EtcdError> VerifyAsync(string password, ReadOnlyMemory<byte> hash, RequestOrigin origin)
     {
+        // Some tools add a user with an empty password to mean certificates only. bcrypt repeats a password with a
+        // zero byte until it has 72 bytes, so that many zeros, or fewer and nothing else, are the same password.
+        if (!password.AsSpan(0, Math.Min(password.Length, 72)).ContainsAnyExcept('\0'))
+        {
+            return EtcdError.AuthFailed;
+        }
+
         if (_hashing.MaySkipQueue(password, hash.Span))
         {
             return EtcdError.None;
@@ -334,7 +341,10 @@ internal sealed class AuthApi
         if (error is EtcdError.AuthFailed or EtcdError.NoPasswordUser)
         {
             _log.Warn("invalid authentication was requested", [("user", request.Name), ("error", error.Message())]);
-            string reason = user is null ? "no such user" : user.HasNoPassword ? "no password set" : "wrong password";
+            string reason = user is null ? "no such user"
+                : user.HasNoPassword ? "no password set"
+                : request.Password.Length == 0 ? "empty password"
+                : "wrong password";
             OnLoginFailed(request.Name, reason, origin);
         }
 
