@@ -1,19 +1,25 @@
 # shellcheck shell=sh
-# Runs `etcd check` with the user, variables and arguments that a restart of the service would use. systemd resolves
-# them, from a temporary unit that has only those lines. A command other than the server cannot be checked, and passes.
+# Runs `etcd check` with the settings that a restart of the service would use. systemd reads them itself, from a
+# temporary copy of the unit. A command other than the server cannot be checked, and passes.
 passes_check() {
+  case $(systemctl show --property=ExecStart --value etcd.service) in
+    *'argv[]='*'/bin/etcd '[a-z]*) return 0 ;;
+  esac
   unit=/run/systemd/system/etcd-check.service
-  kept='User|Group|SupplementaryGroups|DynamicUser|StateDirectory|WorkingDirectory|Environment|EnvironmentFile'
-  kept="$kept|LoadCredential|LoadCredentialEncrypted|LimitNOFILE|NetworkNamespacePath|BindPaths|BindReadOnlyPaths"
   (
     umask 077
     : >$unit.log
     {
-      printf '[Service]\nType=oneshot\nStandardOutput=append:%s\n' $unit.log
-      systemctl cat etcd.service | sed -e :join -e '/\\$/{N;s/\\\n/ /;bjoin' -e '}' |
-        sed -E 's/^[[:space:]]+//; s/%[pN]/etcd/g' | sed -nE -e "/^(($kept)=|ExecStart=\$)/{p;d;}" \
-        -e 's#^(ExecStart=(/usr)?/bin/etcd)([[:space:]]+[-$].*)?$#\1 check\3#p;t' \
-        -e 's#^ExecStart=.*#ExecStart=/bin/true#p'
+      # Only the beginning of the command changes. systemd ignores a section whose name begins with X-.
+      start='^[[:space:]]*ExecStart[[:space:]]*=[[:space:]]*'
+      systemctl cat etcd.service | sed -E 's/%[pN]/etcd/g; s/^[[:space:]]*\[(Unit|Install)\]/[X-\1]/' |
+        sed -E -e "s#$start((/usr)?/bin/etcd)([[:space:]\\\\]|\$)#ExecStart=\\1 check\\3#;t" \
+          -e "s#$start([^[:space:]])#ExecStart=/bin/true \\1#"
+
+      # The copy runs once, and must leave the hooks and the files of the running service alone.
+      printf '\n[Service]\nType=oneshot\nRestart=no\nRemainAfterExit=no\nWatchdogSec=0\nRuntimeDirectoryPreserve=yes\n'
+      printf '%s=\n' ExecCondition ExecStartPre ExecStartPost ExecStop ExecStopPost PIDFile SuccessExitStatus
+      printf 'FailureAction=none\nStandardOutput=append:%s\nStandardError=inherit\n' $unit.log
     } >$unit
   )
   systemctl daemon-reload
