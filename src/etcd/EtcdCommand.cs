@@ -102,8 +102,8 @@ internal sealed class EtcdCommand(
         {
             var configuration = new ConfigurationMetrics(metrics);
             configuration.UseFile(ignored);
-            _ = new ConfigFileMonitor(file, reload, configuration.Invalid, loaded.Log).RunAsync(clock, ended.Token)
-                .Observe(loaded.Log, "configuration file check");
+            _ = new ConfigFileMonitor(file, reload, loaded.Given, configuration, loaded.Log)
+                .RunAsync(clock, ended.Token).Observe(loaded.Log, "configuration file check");
         }
 
         var process = new ServerProcess(loaded.Options, loaded.Log, metrics, members, signals, socket);

@@ -105,6 +105,9 @@ internal sealed partial class EtcdMember
     /// </summary>
     public bool IsRepairing => !State.HasDatabase;
 
+    /// <summary>Whether this is the first start on the data that a restore has created.</summary>
+    public bool StartsFromRestore => _environment.Files is { IsRestored: true, HasNoHistory: true };
+
     /// <summary>Completes when this member was removed from its cluster and has to stop for good.</summary>
     public Task Removed => _selfRemoval.Ended;
 

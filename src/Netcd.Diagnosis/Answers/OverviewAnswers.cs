@@ -80,6 +80,9 @@ internal sealed record MemberAnswer(string Id, string Name, string State) : IAns
     /// <summary>Release of etcd; null: not known.</summary>
     public string? Version { get; init; }
 
+    /// <summary>Its release of netcd, an empty string for etcd, or null if that is not known.</summary>
+    public string? Release { get; init; }
+
     /// <summary>Where clients reach it.</summary>
     public IReadOnlyList<string> ClientUrls { get; init; } = [];
 
@@ -122,6 +125,7 @@ internal sealed record MemberAnswer(string Id, string Name, string State) : IAns
         .Put("leaderPriority", LeaderPriority)
         .Put("isLearner", IsLearner)
         .Put("version", Version)
+        .Put("release", Release)
         .Put("clientUrls", ClientUrls)
         .Put("dbSize", DbSize)
         .Put("dbSizeInUse", DbSizeInUse)

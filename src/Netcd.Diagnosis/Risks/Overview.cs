@@ -63,6 +63,7 @@ internal static class Overview
         LeaderPriority = member.Figures?.LeaderPriority,
         IsLearner = member.Member.IsLearner,
         Version = member.Status?.Version,
+        Release = member.Figures?.Release,
         ClientUrls = member.Member.ClientURLs,
         DbSize = member.Status?.DbSize,
         DbSizeInUse = member.Status?.DbSizeInUse,

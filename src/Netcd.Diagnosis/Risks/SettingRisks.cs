@@ -36,6 +36,15 @@ internal static class SettingRisks
                 + "`etcd check --config-file FILE` on its machine. Correct the file before the member stops.");
         }
 
+        if (settings is { Pending.Count: > 0, IsFileInvalid: false })
+        {
+            yield return new(
+                Severity.Warning,
+                $"{member.Name} differs from its configuration file in {Amounts.List([.. settings.Pending])}",
+                "The file has changed since the member started, and a change takes effect only with a restart. "
+                + "Restart one member at a time, or change the file back.");
+        }
+
         if (settings.Ignored.Count > 0)
         {
             string[] keys = [.. settings.Ignored.Where(static s => s.Key.Length > 0).Select(static s => $"`{s.Key}`")];

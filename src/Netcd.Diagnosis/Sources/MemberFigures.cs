@@ -22,10 +22,14 @@ internal sealed record MemberFigures
         .. BackupReport.Names, .. ClientCertificateReport.Names, "netcd_disk_free_inodes",
         .. IntegrityReport.Names, .. SettingsReport.Names, .. RequestReport.Names, "netcd_member_peer_urls",
         PeerErrorReport.ErrorName, PeerErrorReport.RefusalName, "etcd_server_leader_changes_seen_total",
+        "netcd_build_info",
     ];
 
     /// <summary>When it was read.</summary>
     public required DateTimeOffset At { get; init; }
+
+    /// <inheritdoc cref="ReleaseOf"/>
+    internal string Release { get; init; } = "";
 
     /// <summary>Number of keys.</summary>
     public long? Keys { get; init; }
@@ -167,6 +171,7 @@ internal sealed record MemberFigures
         return new MemberFigures
         {
             At = at,
+            Release = ReleaseOf(page),
             Settings = SettingsReport.Of(page),
             Backup = BackupReport.Of(page),
             ClientCertificates = ClientCertificateReport.Of(page),
@@ -220,6 +225,11 @@ internal sealed record MemberFigures
             Unreached = [.. page.Values("etcd_network_active_peers").Where(static peer => peer.Value <= 0).Select(static peer => LabelOf(peer.Labels, "Remote"))],
         };
     }
+
+    /// <summary>The member's release of netcd, or an empty string for etcd.</summary>
+    /// <remarks>Earlier releases leave their number out of the metrics that they pass to the tools.</remarks>
+    internal static string ReleaseOf(MetricsPage page) => page.LabelsOf("netcd_build_info", "version").FirstOrDefault()
+        ?? (page.Sum("netcd_disk_free_bytes") is null ? "" : "before 0.11.0");
 
     /// <summary>How much a counter has grown per second since an earlier look; null: not known.</summary>
     public double? PerSecond(MemberFigures? earlier, Func<MemberFigures, double?> counter) =>

@@ -117,7 +117,9 @@ internal sealed class MetricsPage(ReadOnlyMemory<byte> text)
 
     /// <summary>Returns the value of a label, or an empty string if the series lacks it.</summary>
     internal static string LabelOf(string labels, string name) =>
-        labels.Split(name + "=\"", 2) is [_, var rest] ? rest.Split('"')[0] : "";
+        labels.Split([$"{{{name}=\"", $",{name}=\""], 2, StringSplitOptions.None) is [_, var rest]
+            ? rest.Split('"')[0]
+            : "";
 
     private static bool TryNumber(ReadOnlySpan<byte> text, out double value) => Utf8Parser.TryParse(text, out value, out int used) && used == text.Length;
 }

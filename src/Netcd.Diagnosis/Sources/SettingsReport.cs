@@ -6,6 +6,7 @@ internal sealed record SettingsReport
     private const string FileName = "netcd_config_file_in_use";
     private const string InvalidName = "netcd_config_file_invalid";
     private const string IgnoredName = "netcd_ignored_setting";
+    private const string PendingName = "netcd_setting_awaits_restart";
     private const string PeerUrlName = "netcd_peer_url_mismatch";
     private const string AloneName = "netcd_restored_alone";
     private const string V2Name = "netcd_backup_omits_v2_keys";
@@ -20,7 +21,7 @@ internal sealed record SettingsReport
     public static string[] Names =>
     [
         FileName, InvalidName, IgnoredName, PeerUrlName, AloneName, V2Name, TakeoverName, OwnName, TimeoutName,
-        TokenName, HiddenV2Name, LimitName,
+        TokenName, HiddenV2Name, LimitName, PendingName,
     ];
 
     public bool UsesFile { get; init; }
@@ -30,6 +31,9 @@ internal sealed record SettingsReport
 
     /// <summary>The settings without effect, each with the key to use instead or an empty string.</summary>
     public IReadOnlyList<(string Setting, string Key)> Ignored { get; init; } = [];
+
+    /// <summary>The keys of the file whose values differ from the running ones.</summary>
+    public IReadOnlyList<string> Pending { get; init; } = [];
 
     /// <summary>The configured peer URLs if the cluster has recorded the default or wrong ones, or null.</summary>
     public string? UnrecordedPeerUrls { get; init; }
@@ -63,6 +67,7 @@ internal sealed record SettingsReport
         UsesFile = page.Sum(FileName) > 0,
         IsFileInvalid = page.Sum(InvalidName) > 0,
         Ignored = [.. page.LabelsOf(IgnoredName, "setting").Zip(page.LabelsOf(IgnoredName, "key"))],
+        Pending = [.. page.LabelsOf(PendingName, "key").Order(StringComparer.Ordinal)],
         UnrecordedPeerUrls = page.LabelsOf(PeerUrlName, "configured").FirstOrDefault(),
         Name = page.LabelsOf(OwnName, "name").FirstOrDefault(),
         ListenPeerUrls = page.LabelsOf(OwnName, "listen").FirstOrDefault(),

@@ -17,6 +17,11 @@ internal sealed class ConfigurationMetrics(MetricRegistry registry)
     public Gauge Invalid { get; } = registry.Gauge(
         "netcd_config_file_invalid", "1 if the member could not restart with its configuration file, otherwise 0.");
 
+    /// <summary>Is 1 for each key that has another value in the configuration file than in the process.</summary>
+    public MetricFamilyOf<Gauge> Pending { get; } = registry.Gauges(
+        "netcd_setting_awaits_restart",
+        "1 for each key of the configuration file whose value differs from the running one, otherwise 0.", "key");
+
     /// <summary>Records a configuration file, and each ignored setting with the key to use instead.</summary>
     public void UseFile(IEnumerable<(string Setting, string Key)> ignored)
     {

@@ -1,22 +1,28 @@
 using Netcd.Backup.Format;
 using Netcd.Etcd.Configuration;
+using Netcd.Etcd.Flags;
 using Netcd.Server.Logging;
+using Netcd.Server.Metrics;
 using Netcd.Server.Preflight;
 using Netcd.Storage.Disk.Local;
 using Netcd.Telemetry.Logging;
-using Netcd.Telemetry.Metrics;
 
 namespace Netcd.Etcd.Check;
 
 /// <summary>Checks a running server's configuration file when it changes, before a restart fails on it.</summary>
+/// <remarks>It also reports the settings that wait for a restart.</remarks>
 /// <param name="path">The file.</param>
 /// <param name="load">Loads the settings as a start does, with the given streams and report.</param>
-/// <param name="invalid">Is set to 1 while the file has an error.</param>
+/// <param name="running">The settings with which the server has started.</param>
+/// <param name="metrics">Receives the results.</param>
 /// <param name="log">Receives the error.</param>
 internal sealed class ConfigFileMonitor(
-    string path, Func<StandardStreams, CheckReport, LoadedConfiguration?> load, Gauge invalid, ILog log)
+    string path, Func<StandardStreams, CheckReport, LoadedConfiguration?> load, IReadOnlyList<FlagSetting> running,
+    ConfigurationMetrics metrics, ILog log)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+
+    private string[] _pending = [];
 
     /// <summary>Runs until it is canceled.</summary>
     public async Task RunAsync(TimeProvider clock, CancellationToken stop)
@@ -35,7 +41,7 @@ internal sealed class ConfigFileMonitor(
             {
                 (string? before, known) = (error, now);
                 error = FindError(clock);
-                invalid.Set(error is null ? 0 : 1);
+                metrics.Invalid.Set(error is null ? 0 : 1);
                 if (error is not null && error != before)
                 {
                     log.Error(
@@ -59,6 +65,28 @@ internal sealed class ConfigFileMonitor(
         }
     }
 
+    private static string? ValueOf(FlagSpec spec, IReadOnlyList<FlagSetting> settings) =>
+        settings.FirstOrDefault(setting => setting.Spec.Target == spec.Target)?.Value.Text
+        ?? (spec.SetsOnlyIfGiven ? null : FlagTable.Get(spec.Target).DefaultValue.Text);
+
+    private void ReportPending(IReadOnlyList<FlagSetting> written)
+    {
+        // The settings for the bootstrap have done their job, so a restart would not apply them either.
+        string[] pending =
+        [
+            .. written.Concat(running).Select(static setting => setting.Spec).DistinctBy(static spec => spec.Target)
+                .Where(static spec => !spec.Target.StartsWith("initial-cluster", StringComparison.Ordinal))
+                .Where(spec => ValueOf(spec, written) != ValueOf(spec, running))
+                .Select(static spec => spec.ConfigKey),
+        ];
+        foreach (string key in pending.Union(_pending))
+        {
+            metrics.Pending.With(key).Set(pending.Contains(key) ? 1 : 0);
+        }
+
+        _pending = pending;
+    }
+
     private string? FindError(TimeProvider clock)
     {
         var report = new CheckReport();
@@ -67,6 +95,7 @@ internal sealed class ConfigFileMonitor(
         report.Try(() => loaded = load(new StandardStreams(Stream.Null, refusal), report));
         if (loaded is not null)
         {
+            ReportPending(loaded.Given);
             new CertificateCheck(loaded.Options, clock.GetUtcNow(), report).Run();
             if (loaded.Options.Backup is { Location.Length: > 0, KeyFile: var key })
             {

@@ -60,7 +60,6 @@ internal sealed class StatusAnswer(IReadOnlyList<(string Endpoint, StatusRespons
             output.Field("Leader", status.Leader);
             output.Field("IsLearner", status.IsLearner);
             output.Field("RaftIndex", status.RaftIndex);
-            output.Field("RaftTerm", status.RaftTerm);
             output.Field("RaftAppliedIndex", status.RaftAppliedIndex);
             output.Bare("Errors", $"[{string.Join(' ', status.Errors)}]");
             output.Field("Endpoint", endpoint);

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Netcd.CommandLine.Answers;
 using Netcd.CommandLine.Output;
+using Netcd.Diagnosis.Answers;
 using Netcd.Etcdctl.Session;
 using Netcd.Primitives.GoText;
 
@@ -35,6 +36,7 @@ internal sealed class TopAnswer(IReadOnlyList<MemberLoad> members) : Answer
         }
 
         output.Write(table);
+        WriteReleases(output);
         WritePriorities(output);
         foreach (MemberLoad member in members)
         {
@@ -49,6 +51,7 @@ internal sealed class TopAnswer(IReadOnlyList<MemberLoad> members) : Answer
     public override void WriteTable(TextOutput output, PrintStyle style)
     {
         output.Write(TableText.Draw(style.Release, Titles, [.. members.Select(Cells)]));
+        WriteReleases(output);
         WritePriorities(output);
     }
 
@@ -68,6 +71,11 @@ internal sealed class TopAnswer(IReadOnlyList<MemberLoad> members) : Answer
             json.Raw(rate is { } known ? string.Create(CultureInfo.InvariantCulture, $",\"{name}\":{known:0.#}") : "");
         }
 
+        if (member.Release is { } release)
+        {
+            json.Raw(",\"release\":").Text(release);
+        }
+
         if (member.LeaderPriority is { } priority)
         {
             json.Raw(",\"leaderPriority\":").Number(priority);
@@ -75,6 +83,16 @@ internal sealed class TopAnswer(IReadOnlyList<MemberLoad> members) : Answer
 
         json.Raw(",\"errors\":").List(member.Errors, static (list, error) => list.Text(error)).Raw("}");
     }).Utf8);
+
+    private void WriteReleases(TextOutput output)
+    {
+        var programs =
+            members.Select(static m => (m.Name.Length > 0 ? m.Name : m.Endpoint, m.Release, m.Status?.Version));
+        if (ReleaseList.Describe(programs) is { } releases)
+        {
+            output.Write(Wrapped(TerminalText.Printable(releases)));
+        }
+    }
 
     private void WritePriorities(TextOutput output)
     {

@@ -117,6 +117,7 @@ internal sealed class MemberWatch(string endpoint, EtcdClientOptions settings, C
             Status = status,
             Problem = now is null ? "the rates are unknown, because its metrics could not be read" : "",
             LeaderPriority = now?.LeaderPriority,
+            Release = now?.Release,
             Reads = Rate(static c => c.Reads),
             Writes = Rate(static c => c.Writes),
             Requests = Rate(static c => c.Requests),
@@ -163,6 +164,7 @@ internal sealed class MemberWatch(string endpoint, EtcdClientOptions settings, C
             {
                 Status = report.Status.IsEmpty ? null : StatusResponse.Parser.ParseFrom(report.Status),
                 LeaderPriority = (long?)page.Sum("netcd_leader_priority"),
+                Release = MemberFigures.ReleaseOf(page),
             };
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException or IOException)
@@ -176,5 +178,7 @@ internal sealed class MemberWatch(string endpoint, EtcdClientOptions settings, C
         public StatusResponse? Status { get; init; }
 
         public long? LeaderPriority { get; init; }
+
+        public string? Release { get; init; }
     }
 }

@@ -27,6 +27,9 @@ internal sealed record MemberLoad(string Endpoint)
     /// <summary>Its <c>--leader-priority</c>, or null if it does not report one.</summary>
     public long? LeaderPriority { get; init; }
 
+    /// <summary>Its release of netcd, an empty string for etcd, or null if that is not known.</summary>
+    public string? Release { get; init; }
+
     /// <summary>Leader, follower, learner, a member without a leader, or one that does not answer.</summary>
     public string Role =>
         Status is not { } status ? "unknown"

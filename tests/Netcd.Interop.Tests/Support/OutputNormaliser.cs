@@ -46,6 +46,7 @@ internal sealed partial class OutputNormaliser
         text = SizeField().Replace(text, "$1<SIZE>");
         text = Size().Replace(text, "<SIZE>");
         text = RaftIndex().Replace(text, "$1<INDEX>");
+        text = RepeatedTerm().Replace(text, "");
         text = StatusLine().Replace(text, "$1<INDEX>, <INDEX>, ");
         text = StatusRow().Replace(text, "$1 <INDEX> | <INDEX> |");
         text = PanicTrace().Replace(text, "$1<TRACE>");
@@ -120,6 +121,10 @@ internal sealed partial class OutputNormaliser
 
     [GeneratedRegex("(\"raftIndex\":|\"raftAppliedIndex\":|\"RaftIndex\" : |\"RaftAppliedIndex\" : )[0-9]+")]
     private static partial Regex RaftIndex();
+
+    // Older patch releases of etcdctl print the term of a status a second time.
+    [GeneratedRegex("(?<=\"RaftIndex\" : <INDEX>\n)\"RaftTerm\" : [0-9]+\n")]
+    private static partial Regex RepeatedTerm();
 
     [GeneratedRegex("(<SIZE>, (?:true|false), (?:true|false), [0-9]+, )[0-9]+, [0-9]+, ")]
     private static partial Regex StatusLine();

@@ -14,6 +14,7 @@ export interface Member {
   name: string;
   isLeader: boolean;
   leaderPriority?: number | null;
+  release?: string | null;
   isLearner: boolean;
   state: 'ok' | 'slow' | 'faulty' | 'down' | 'unknown';
   version: string | null;
