@@ -18,6 +18,7 @@ internal static class CommandTable
         [
             ("etcdctl put /app/color blue", "write a key"),
             ("etcdctl get --prefix /app/", "read all keys with a prefix"),
+            ("etcdctl ls /app/", "list one level of keys"),
             ("etcdctl watch --prefix /app/", "print changes as they happen"),
             ("etcdctl del /app/color", "delete a key"),
             ("etcdctl undelete /app/color", "get it back"),
@@ -27,7 +28,7 @@ internal static class CommandTable
         {
             "delete" or "remove" or "rm" => "del",
             "rmdir" => "del --prefix PREFIX",
-            "ls" or "list" or "dir" or "keys" => "get --prefix --keys-only PREFIX",
+            "list" or "dir" or "keys" => "ls PREFIX",
             "set" or "mk" or "create" or "update" or "write" => "put",
             "cat" or "read" => "get",
             "status" => "endpoint status",
@@ -40,6 +41,7 @@ internal static class CommandTable
             KvCommands.Get with { TakesBytes = true },
             KvCommands.Put with { TakesBytes = true },
             KvCommands.Delete with { TakesBytes = true },
+            ListCommand.List with { TakesBytes = true },
             TxnCommand.Txn,
             KvCommands.Compaction,
             MaintenanceCommands.Alarm,

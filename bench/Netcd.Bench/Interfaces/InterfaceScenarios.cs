@@ -34,6 +34,8 @@ internal static class InterfaceScenarios
         ])
         { IsLikeKubeadm = true, KeyDivisor = 5 },
         ToolUses.All,
+        DeclarationUses.Apply,
+        DeclarationUses.List,
     ];
 
     public static IEnumerable<Scenario> Of(Sizes sizes) => Setups.Select(setup =>

@@ -94,7 +94,8 @@ internal static class ToolUses
 
     private static string[] Utl(Stage stage, params string[] arguments) => [stage.Member.Kind.Etcdutl!, .. arguments];
 
-    private static string[] Ctl(Stage stage, params string[] arguments) =>
+    /// <summary>Returns a command line of etcdctl for the member.</summary>
+    public static string[] Ctl(Stage stage, params string[] arguments) =>
     [
         stage.Member.Kind.Etcdctl,
         $"--endpoints={stage.Member.Process.ClientUrl}",

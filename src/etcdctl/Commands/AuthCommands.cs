@@ -15,13 +15,15 @@ internal static class AuthCommands
     /// <summary>The group.</summary>
     public static Command<CtlContext> Auth { get; } = new()
     {
-        Usage = "auth <enable or disable>",
+        Usage = "auth <subcommand>",
         Summary = "Manages authentication",
         Commands =
         [
             new() { Usage = "enable", Summary = "Enables authentication", Run = EnableAsync },
             new() { Usage = "disable", Summary = "Disables authentication", Run = DisableAsync },
             new() { Usage = "status", Summary = "Shows whether authentication is enabled", Run = StatusAsync },
+            AuthFileCommands.Export,
+            AuthFileCommands.Apply,
         ],
     };
 

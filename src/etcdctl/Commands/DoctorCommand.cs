@@ -31,7 +31,8 @@ internal static class DoctorCommand
             Samples all members twice, five seconds apart. Checks availability, quota, disk space, disk and network
             latency, certificates, clocks, backups, versions, settings, and Kubernetes events and secrets. Changes
             nothing. Works with etcd 3.4 to 3.7; on netcd, it also names the prefix and the client behind a
-            growing database or an overload, finds wrong addresses, and lists the last events.
+            growing database or an overload, finds wrong addresses and settings that wait for a restart, and lists
+            the members' releases and the last events.
 
             A member counts as down only if the other members have no connection to it. Exits with status 0 if all
             endpoints are one cluster, all voting members are up, the metrics of every responding member could be
@@ -45,7 +46,7 @@ internal static class DoctorCommand
 
     private static async Task<int> RunAsync(CtlContext context, Invocation invocation)
     {
-        var commands = new SuggestedCommands(invocation.Flags, context.Environment);
+        var commands = new SuggestedCommands(invocation.Flags);
         await using CtlSession session = CtlSession.Prepare(context, invocation);
         await using EtcdClient client = await ConnectAsync(session);
         await using var sampler = new ClusterSampler(new ClientSource(client), context.Clock);
@@ -142,6 +143,11 @@ internal static class DoctorCommand
     private static void Write(TextOutput output, OverviewAnswer found)
     {
         output.Line(TerminalText.Printable(found.Sentence));
+        if (ReleaseList.Describe(found.Members.Select(static m => (m.Name, m.Release, m.Version))) is { } releases)
+        {
+            output.Line(TerminalText.Printable(releases));
+        }
+
         if (found.Members.Any(static member => member.LeaderPriority > 0))
         {
             output.Line(TerminalText.Printable("Leader priorities: " + string.Join(", ", found.Members.Select(

@@ -67,7 +67,7 @@ internal static class ImportCommand
         string? path = undone is not null ? null
             : invocation.Arguments is [{ Length: > 0 } given] ? given
             : throw CommandException.BadArguments("import needs one argument: a file, or - for standard input");
-        var commands = new SuggestedCommands(invocation.Flags, context.Environment);
+        var commands = new SuggestedCommands(invocation.Flags);
         await using CtlSession session = BulkClient.Prepare(context, invocation, readsInput: path == "-");
         bool isDryRun = invocation.Flags.Bool("dry-run");
         var printer = new ChangePrinter(context.Out, session.Printer.Format, "import")
@@ -121,7 +121,7 @@ internal static class ImportCommand
             ByteString[] keys = [.. writer.Written, .. isUncertain ? writer.Unconfirmed : []];
             if (report.NameLosses() || (isUncertain && revision > 0 && keys.Length > 0))
             {
-                context.Warn(ImportUndo.Describe(keys, revision, commands.Complete("etcdctl import")));
+                context.Warn(ImportUndo.Describe(context, keys, revision, commands.Complete("etcdctl import")));
             }
         }
 

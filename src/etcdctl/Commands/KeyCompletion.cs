@@ -14,7 +14,7 @@ internal static class KeyCompletion
 {
     private const int MostKeys = 200;
     private static readonly TimeSpan KeyTimeout = TimeSpan.FromMilliseconds(500);
-    private static readonly string[] CommandsWithKeys = ["get", "put", "del", "watch"];
+    private static readonly string[] CommandsWithKeys = ["get", "put", "del", "watch", "ls"];
 
     /// <summary>Keys that begin with a word. A cluster that does not answer at once, or asks for a password, completes nothing.</summary>
     public static async Task<IEnumerable<string>> KeysAsync(CtlContext context, CommandPath<CtlContext> path, string word)

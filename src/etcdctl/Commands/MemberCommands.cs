@@ -96,6 +96,7 @@ internal static class MemberCommands
                 NeedsFullName = true,
                 Run = ReplaceAsync,
             },
+            CanStopCommand.CanStop,
         ],
     };
 
@@ -176,7 +177,7 @@ internal static class MemberCommands
             "learner" => false,
             _ => throw CommandException.BadArguments("--role must be voter or learner"),
         };
-        var commands = new SuggestedCommands(invocation.Flags, context.Environment);
+        var commands = new SuggestedCommands(invocation.Flags);
         await using CtlSession session = await CtlSession.OpenAsync(context, invocation);
         using var interrupted = new CancellationTokenSource();
         using IDisposable signals = context.Interrupts.Catch(interrupted.Cancel);

@@ -6,9 +6,8 @@ using Netcd.Primitives;
 namespace Netcd.Etcdctl.Commands;
 
 /// <summary>Adds the user's connection flags to suggested commands, so that they act on the same cluster.</summary>
-/// <param name="flags">The flags before the environment is applied.</param>
-/// <param name="environment">The variables, which the user may have set for this one command only.</param>
-internal sealed class SuggestedCommands(FlagValues flags, IReadOnlyDictionary<string, string> environment)
+/// <param name="flags">The flags before the environment is applied. Variables apply again by themselves.</param>
+internal sealed class SuggestedCommands(FlagValues flags)
 {
     private const string Tool = "etcdctl ";
     private const string And = " && ";
@@ -20,10 +19,8 @@ internal sealed class SuggestedCommands(FlagValues flags, IReadOnlyDictionary<st
     private readonly string[] _flags =
     [
         .. from flag in GlobalFlags.All
-           where !Omitted.Contains(flag.Name)
-           let value = flags.IsSet(flag.Name) ? ValueOf(flag.Name, flags) : VariableOf(flag, environment)
-           where value is not null
-           select $"--{flag.Name}={value} ",
+           where flags.IsSet(flag.Name) && !Omitted.Contains(flag.Name)
+           select $"--{flag.Name}={ValueOf(flag.Name, flags)} ",
     ];
 
     /// <summary>Whether to give more time to commands that take longer than the default on a large database.</summary>
@@ -47,14 +44,6 @@ internal sealed class SuggestedCommands(FlagValues flags, IReadOnlyDictionary<st
 
     private string WithFlags(string command) => command.Insert(Tool.Length, FlagsFor(command))
         + (ExtendsTimeout && command.Split(' ')[1] is "compact" or "defrag" ? " --command-timeout=10m" : "");
-
-    // A flag for the login would hide the secret in its variable. Without a login, a command fails harmlessly.
-    private static string? VariableOf(Flag flag, IReadOnlyDictionary<string, string> environment) =>
-        flag.Name is not (GlobalFlags.User or GlobalFlags.AuthToken)
-        && environment.GetValueOrDefault(FlagEnvironment.NameOf(flag.Name)) is [_, ..] text
-        && new FlagValues([flag]).Set(flag, text).Length == 0
-            ? ShellText.Quote(text)
-            : null;
 
     // Secrets stay out of the output, which often ends up in tickets. etcdctl prompts for a missing password.
     private static string ValueOf(string name, FlagValues flags) => name switch

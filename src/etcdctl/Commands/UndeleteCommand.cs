@@ -67,7 +67,7 @@ internal static class UndeleteCommand
                 "a namespace or an object is restored whole, so it takes neither --rev nor the prefix of a resource");
         }
 
-        string tool = new SuggestedCommands(flags, context.Environment).Complete("etcdctl ")!;
+        string tool = new SuggestedCommands(flags).Complete("etcdctl ")!;
         var request = new UndoRequest(invocation, selection, since, BackupPast.Of(context, invocation), tool);
         await using CtlSession session = await CtlSession.OpenAsync(context, invocation, expectsRefusals: true);
         using var lastValues = new LastValueUndo(context, session.Client, request);

@@ -83,7 +83,8 @@ internal static class TextForms
         Lease = pair.Lease,
     };
 
-    private static void BytesLine(TextOutput output, ReadOnlySpan<byte> bytes, bool hex)
+    /// <summary>Writes a key or a value as a line, escaped in hexadecimal if that is asked for.</summary>
+    public static void BytesLine(TextOutput output, ReadOnlySpan<byte> bytes, bool hex)
     {
         if (!hex)
         {

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Netcd.CommandLine.Commands;
+using Netcd.Etcdctl.Session;
 using Netcd.Primitives;
 using Netcd.Protocol.Rpc;
 using Netcd.Restoring;
@@ -18,11 +19,13 @@ internal static class ImportUndo
     private const int MaxListedBytes = 400;
 
     /// <summary>Returns the advice, with the command on its last line.</summary>
+    /// <param name="context">The run, whose variables the command needs too.</param>
     /// <param name="keys">The keys that were written or deleted.</param>
     /// <param name="revision">A revision between the plan and the first write.</param>
     /// <param name="import">The start of the command, with the connection flags.</param>
     /// <param name="what">What is undone.</param>
-    public static string Describe(IReadOnlyList<ByteString> keys, long revision, string? import, string what = "import")
+    public static string Describe(
+        ToolContext context, IReadOnlyList<ByteString> keys, long revision, string? import, string what = "import")
     {
         try
         {
@@ -31,8 +34,15 @@ internal static class ImportUndo
             string arguments = fits
                 ? "-- " + string.Join(' ', keys.Select(static key => ShellText.Quote(key.Span)))
                 : $"--{FileFlag}={ShellText.Quote(Save(keys))}";
+
+            // The variable may have been set for one command only, and the undo must not reach another cluster.
+            string? variable = ((string[])[GlobalFlags.Endpoints, GlobalFlags.DiscoverySrv])
+                .Where(flag => import?.Contains($" --{flag}=", StringComparison.Ordinal) != true)
+                .Select(FlagEnvironment.NameOf)
+                .FirstOrDefault(name => context.Environment.GetValueOrDefault(name) is [_, ..]);
+            string how = variable is null ? "with" : $"by running this with the same {variable}";
             return $"Until revision {revision} is compacted, you can undo the {what}, and any later change of the "
-                + $"keys that it wrote, with:\n  {import} --{RevisionFlag}={revision} {arguments}";
+                + $"keys that it wrote, {how}:\n  {import} --{RevisionFlag}={revision} {arguments}";
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

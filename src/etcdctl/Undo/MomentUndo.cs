@@ -206,7 +206,7 @@ internal sealed class MomentUndo : IDisposable
                     + "kube-controller-manager before you delete one of them.",
             _request.IsDryRun || restored.Count == 0 || !(isComplete || _request.Overwrites) ? null
                 : ImportUndo.Describe(
-                    [.. restored.Select(write => _writer.Keys.KeyAt(write.Index))], beforeWrites,
+                    _context, [.. restored.Select(write => _writer.Keys.KeyAt(write.Index))], beforeWrites,
                     _request.Tool + "import", "restore"),
         ];
         _context.Out.Flush();

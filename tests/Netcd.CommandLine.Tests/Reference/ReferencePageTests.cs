@@ -38,6 +38,9 @@ public sealed class ReferencePageTests
 
         | Command | Output |
         |---|---|
+        | `auth apply` | `changed`, `dryRun`, `isComplete`, and `changes`: the lines of the difference |
+        | `ls` | `entries`: a list of `name`, `key`, `isPrefix`, and for a prefix the `count` of its keys |
+        | `member can-stop` | `member`, `canStop`, `summary`, and `problems`: a sentence for each unfit voter |
         | `diff` | `changes`: a list of `kind`, `key`, and `before` and `after` with `mod_revision` and `value` |
         | `throttle` | A list of `user`, `address`, `rate` (0 is blocked), `expiresInMs`, `members` (names) |
         | `top` | A list with one entry for each member |
@@ -46,7 +49,7 @@ public sealed class ReferencePageTests
         In `diff`, `kind` is `created`, `changed` or `deleted`, and a side without the key is omitted.
         An entry of `top` has `endpoint`, `name` and `errors`. If the member responds, it also has `memberID` (decimal),
         `version`, `role`, `term`, `index`, `applied`, `dbSize` and `dbSizeInUse`, and, where they are known,
-        `leaderPriority`, and `requests`, `reads` and `writes` per second. `du` has the
+        `release` (empty for etcd), `leaderPriority`, and `requests`, `reads` and `writes` per second. `du` has the
         [same fields](etcdutl.md#json-output) as in `etcdutl`. If there are any, it adds `leases` (`user`, `leases`)
         and `quotas` (`kind`, `name`, `resource`, `limit`, `used`).
         netcd's other commands print text only.

@@ -7,7 +7,7 @@ internal static class CommandSamples
 {
     /// <summary>
     /// The most arguments that each command uses. A command without an entry gets none. DB is a snapshot, DATA is a
-    /// data directory, NEW is a path that does not exist, and SERVER is the server's URL.
+    /// data directory, NEW is a path that does not exist, USERS declares users, and SERVER is the server's URL.
     /// </summary>
     private static readonly string[] Arguments =
     [
@@ -17,6 +17,7 @@ internal static class CommandSamples
         "etcdctl get: a z", "etcdctl put: k v", "etcdctl del: x y --range", "etcdctl compaction: 1", "etcdctl du: k",
         "etcdctl move-leader: 1", "etcdctl watch: a z --rev=1", "etcdctl history: k", "etcdctl undelete: k",
         "etcdctl diff: --from=1 k", "etcdctl backup: NEW", "etcdctl make-mirror: --prefix=m/ SERVER",
+        "etcdctl ls: k", "etcdctl member can-stop: n0", "etcdctl auth apply: --dry-run USERS",
         "etcdctl export: k", "etcdctl import: --dry-run -",
         "etcdctl lock: l", "etcdctl elect: e p", "etcdctl top: --interval=50ms",
         "etcdctl throttle set: user u --rate=9", "etcdctl throttle lift: user u", "etcdctl lease grant: 60",

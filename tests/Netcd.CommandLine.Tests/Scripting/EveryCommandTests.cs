@@ -61,7 +61,12 @@ public sealed class EveryCommandTests(SharedServer server)
         run.Environment["ETCDCTL_API"] = name[0] == "v2" ? "2" : "3";
         IEnumerable<string> arguments = CommandSamples.ArgumentsOf(command).Select(word => word
             .Replace("SERVER", url).Replace("DB", "\0/snapshot").Replace("DATA", "\0/data").Replace("NEW", "\0/new")
-            .Replace("\0", directory));
+            .Replace("USERS", "\0/users").Replace("\0", directory));
+        if (command == "etcdctl auth apply")
+        {
+            await File.WriteAllTextAsync($"{directory}/users", "users: {declared: }");
+        }
+
         return await run.RunAsync([.. program, .. name[1..], .. arguments, .. more]);
     }
 

@@ -76,7 +76,7 @@ public sealed class ImportUndoTests(TransferServer server)
     }
 
     [LinuxFact]
-    public async Task An_undo_reaches_the_endpoints_of_a_variable_that_is_no_longer_set()
+    public async Task An_undo_names_the_variables_that_it_needs_instead_of_repeating_them()
     {
         await server.ImportAsync(Lines("variable/a=1"));
         var run = new ToolRun
@@ -87,7 +87,8 @@ public sealed class ImportUndoTests(TransferServer server)
 
         await run.RunAsync("etcdctl", "import", "--command-timeout=60s", "--overwrite", "-");
 
-        Assert.Contains(server.Client.Options.Endpoints[0], run.Error);
+        Assert.DoesNotContain("--endpoints", run.Error);
+        Assert.Contains("with the same ETCDCTL_ENDPOINTS", run.Error);
         await FollowAdviceAsync(run);
         Assert.Equal("a=1", await server.ContentAsync("variable/"));
     }

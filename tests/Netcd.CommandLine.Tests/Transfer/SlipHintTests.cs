@@ -9,7 +9,7 @@ public sealed class SlipHintTests(TransferServer server)
 {
     [LinuxTheory]
     [InlineData("delete a", "Did you mean this?\n\tdel\n\n")]
-    [InlineData("ls /", "Did you mean this?\n\tget --prefix --keys-only PREFIX\n\n")]
+    [InlineData("list /", "Did you mean this?\n\tls PREFIX\n\n")]
     [InlineData("put a b --ttl=60", "`etcdctl lease grant SECONDS`")]
     [InlineData("undelete /app/", "begin with \"/app/\", add --prefix")]
     [InlineData("undelete a --since=soon", "an age such as 10m")]

@@ -51,10 +51,10 @@ public sealed class TransferServer : IAsyncLifetime, ICollectionFixture<Transfer
         run.RunAsync(["etcdctl", $"--endpoints={_process.ClientUrl}", "--command-timeout=60s", .. words]);
 
     /// <summary>Runs the command that a run has printed. Bash splits its words, and the tools run in process.</summary>
-    internal static Task FollowAdviceAsync(ToolRun adviser) => FollowAdviceAsync(adviser.Error);
+    internal static Task FollowAdviceAsync(ToolRun adviser) => FollowAdviceAsync(adviser.Error, adviser.Environment);
 
     /// <inheritdoc cref="FollowAdviceAsync(ToolRun)"/>
-    internal static async Task FollowAdviceAsync(string advice)
+    internal static async Task FollowAdviceAsync(string advice, Dictionary<string, string>? environment = null)
     {
         string line = advice.Split('\n').Single(static l => l.StartsWith("  etcdctl", StringComparison.Ordinal));
         foreach (string pipeline in line.Split(" && "))
@@ -64,7 +64,8 @@ public sealed class TransferServer : IAsyncLifetime, ICollectionFixture<Transfer
             {
                 byte[] words = ProcessRunner.Run("bash", ["-c", $@"printf '%s\0' {command}"], TimeSpan.FromMinutes(1))
                     .Stdout;
-                var run = await new ToolRun { Input = piped }.RunAsync(ArgumentBytes.Decode(words).Split('\0')[..^1]);
+                var run = await new ToolRun { Input = piped, Environment = environment ?? [] }
+                    .RunAsync(ArgumentBytes.Decode(words).Split('\0')[..^1]);
                 Assert.True(run.ExitCode == 0, $"{line}: {run}");
                 piped = run.Bytes;
                 if (command.Split("--undo-keys=") is [_, var list])

@@ -6,8 +6,6 @@ namespace Netcd.Etcdctl.Tests;
 
 public sealed class SuggestedCommandsTests
 {
-    private static readonly Dictionary<string, string> Login = new() { ["ETCDCTL_USER"] = "root:secret" };
-
     [Fact]
     public void A_quoted_command_gets_the_flags_and_keeps_its_own_endpoint()
     {
@@ -16,7 +14,7 @@ public sealed class SuggestedCommandsTests
 
         Assert.Equal(
             "Run `etcdctl --cacert=ca --endpoints=b defrag`.",
-            new SuggestedCommands(flags, Login).CompleteQuoted("Run `etcdctl --endpoints=b defrag`."));
+            new SuggestedCommands(flags).CompleteQuoted("Run `etcdctl --endpoints=b defrag`."));
     }
 
     [Theory]
@@ -33,6 +31,6 @@ public sealed class SuggestedCommandsTests
 
         Assert.Equal(
             $"etcdctl {added}compact 7 && date && etcdctl {added}defrag",
-            new SuggestedCommands(flags, Login).Complete("etcdctl compact 7 && date && etcdctl defrag"));
+            new SuggestedCommands(flags).Complete("etcdctl compact 7 && date && etcdctl defrag"));
     }
 }
