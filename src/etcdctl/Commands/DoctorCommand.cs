@@ -143,11 +143,6 @@ internal static class DoctorCommand
     private static void Write(TextOutput output, OverviewAnswer found)
     {
         output.Line(TerminalText.Printable(found.Sentence));
-        if (ReleaseList.Describe(found.Members.Select(static m => (m.Name, m.Release, m.Version))) is { } releases)
-        {
-            output.Line(TerminalText.Printable(releases));
-        }
-
         if (found.Members.Any(static member => member.LeaderPriority > 0))
         {
             output.Line(TerminalText.Printable("Leader priorities: " + string.Join(", ", found.Members.Select(
@@ -166,6 +161,11 @@ internal static class DoctorCommand
             output.Line("");
             output.Line($"{risk.Severity}: {TerminalText.Printable(risk.Title)}");
             Write(output, "  ", risk.Reason, risk.Command);
+        }
+
+        if (ReleaseList.Describe(found.Members.Select(static m => (m.Name, m.Release, m.Version))) is { } releases)
+        {
+            output.Line("\n" + TerminalText.Printable(releases));
         }
 
         if (found.Agreement is { } agreement)
