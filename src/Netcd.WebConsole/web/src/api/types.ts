@@ -15,6 +15,7 @@ export interface Member {
   name: string;
   isLeader: boolean;
   leaderPriority?: number | null;
+  release?: string | null;
   isLearner: boolean;
   state: 'ok' | 'slow' | 'faulty' | 'down' | 'unknown';
   version: string | null;
