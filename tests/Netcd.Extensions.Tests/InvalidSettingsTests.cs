@@ -68,7 +68,6 @@ public sealed class InvalidSettingsTests : IAsyncLifetime
         Assert.Equal("new", Setting(host, "Password"));
     }
 
-    //END
     [Fact]
     public async Task A_listener_that_fails_for_its_own_reasons_does_not_keep_a_change_out_of_the_copy()
     {

@@ -304,8 +304,8 @@ internal sealed class AuthApi
     /// <returns><see cref="EtcdError.AuthFailed"/> for a mismatch. Any other error means it was not compared.</returns>
     internal async Task<EtcdError> VerifyAsync(string password, ReadOnlyMemory<byte> hash, RequestOrigin origin)
     {
-        // Some tools add a user with an empty password to mean certificates only. bcrypt repeats a password with a
-        // zero byte until it has 72 bytes, so that many zeros, or fewer and nothing else, are the same password.
+        // Some tools add a user with an empty password to mean certificates only. bcrypt pads a short password by
+        // repeating it with a zero byte, and reads only 72 bytes, so a password of zero bytes matches an empty one.
         if (!password.AsSpan(0, Math.Min(password.Length, 72)).ContainsAnyExcept('\0'))
         {
             return EtcdError.AuthFailed;

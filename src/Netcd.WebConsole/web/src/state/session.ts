@@ -69,7 +69,7 @@ export function followSession(): void {
   // Every view polls the overview, so this notices the end of a session in views that ask for nothing else.
   isWithheld.subscribe((isHidden) => void (isHidden && loadSession()));
 
-  // A restore gives the members and the cluster new IDs, and an upgrade changes the versions.
+  // A restore can give the members and the cluster new IDs, and an upgrade changes the versions.
   let known = '';
   overview.subscribe((latest) => {
     const members = latest?.members.map(({ id, version }) => `${id} ${version}`).join() ?? '';
