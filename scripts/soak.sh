@@ -21,7 +21,8 @@
 #   restores   restores a cluster twice in each way, under real clients, two Patronis and an API server (needs root)
 #   drills     causes mishaps in real clusters, and recovers by following the advice that netcd prints
 #   operations  runs 100 fresh sequences of correct operations, such as migrations and restores, on real processes
-#   upgrade    upgrades a cluster from the previous release under load, and takes it back (needs the git history)
+#   upgrade    upgrades a cluster from the previous release under load, and takes it back; then upgrades 100 fresh
+#              sequences of operations from the last two releases (needs the git history)
 #   chart      takes the Helm chart through its life under load, with a real API server and simulated pods (needs root)
 #   space      writes 20 times the quota through a real API server, with a member down for a while (needs root)
 #   undo       undoes 100 fresh mishaps under a real API server and all its default controllers (needs root)
@@ -147,8 +148,23 @@ soak_operations() {
     tests/operations/sequences.py artifacts/netcd "$NETCD_REAL_ETCD"/{3.4.23,3.5.30}
 }
 
+# publish_release VERSION COMMIT: builds the native programs of an earlier release once.
+publish_release() {
+  local source status=0
+  [[ -f $test_tools/releases/$1/LICENSE ]] && return
+  source=$(mktemp -d) || return
+  git archive "$2" | tar -x -C "$source" &&
+    "$source/scripts/publish.sh" "$test_tools/releases/$1" "" -p:NativeDebugSymbols=false || status=1
+  rm -rf "$source"
+  return "$status"
+}
+
 soak_upgrade() {
-  locked install_debian_packages && locked publish_if_outdated && CURRENT=artifacts/netcd scripts/test-upgrade.sh
+  local releases=("$test_tools"/releases/{0.9.0,0.10.0})
+  locked install_debian_packages && locked publish_if_outdated &&
+    locked publish_release 0.9.0 7d023241 && locked publish_release 0.10.0 a6157373 &&
+    PREVIOUS=${releases[-1]} CURRENT=artifacts/netcd scripts/test-upgrade.sh &&
+    tests/operations/sequences.py artifacts/netcd --upgrade "${releases[@]}"
 }
 
 soak_chart() {
@@ -221,7 +237,10 @@ size_of() {
       awk '/^(Passed|Failed|Skipped)! / { failed += $4; passed += $6; skipped += $8 }
         END { if (passed + failed) printf "%d tests passed, %d failed, %d skipped\n", passed, failed, skipped }'
       ;;
-    upgrade) awk '/^Restarting / { n++ } /^All [0-9]+ ack/ { print n " restarts; " $2 " writes, none lost" }' ;;
+    upgrade)
+      awk '/^Restarting / { n++ } /^All [0-9]+ ack/ { writes = $2 }
+        sub(/^operations: /, "") { print n " restarts; " writes " writes, none lost; " $0 }'
+      ;;
     chart) awk -F';' '/^[a-z0-9_]+: [0-9]+ s(;|$)/ { n++; writes = $2 } END { if (n) print n " steps;" writes }' ;;
   esac <"$logs/$1.log" | grep .
 }

@@ -91,17 +91,20 @@ class Deployment:
     def initial_cluster(self) -> str:
         return ",".join(f"{member.name}={member.peer_url}" for member in self.members)
 
-    def start(self, member: Member, *flags: str, data: str = "", **variables: str) -> None:
+    def settings(self, member: Member, data: str = "") -> list[str]:
         clients, peers = (",".join(member.url(side, each) for each in member.schemes) for side in ("client", "peer"))
         settings = [f"--listen-client-urls={clients}", f"--advertise-client-urls={clients}", "--bcrypt-cost=4"]
         settings += [f"--listen-peer-urls={peers}", f"--initial-cluster-state={member.state}"]
         if "https" in member.schemes:
             files = ["cert-file=member.crt", "key-file=member.key", "trusted-ca-file=ca.crt", "client-cert-auth"]
             settings += [prefix + setting for prefix in ("--", "--peer-") for setting in files]
+        return [*member.identity(data), *settings]
+
+    def start(self, member: Member, *flags: str, data: str = "", **variables: str) -> None:
         member.was_forced = "--force-new-cluster" in flags
         with (self.folder / f"{member.name}.log").open("a") as log:
             member.process = subprocess.Popen(
-                [member.programs / "etcd", *member.identity(data), *settings, *flags],
+                [member.programs / "etcd", *self.settings(member, data), *flags],
                 cwd=self.folder,
                 env=ENVIRONMENT | self.variables | variables,
                 stdout=log,
@@ -109,14 +112,16 @@ class Deployment:
             )
 
     def run(self, *command: str | pathlib.Path) -> subprocess.CompletedProcess[str]:
+        environment = ENVIRONMENT | (self.variables if pathlib.Path(command[0]).name == "etcd" else {})
         return subprocess.run(
-            command, cwd=self.folder, env=ENVIRONMENT, capture_output=True, text=True, timeout=PATIENCE, check=False
+            command, cwd=self.folder, env=environment, capture_output=True, text=True, timeout=PATIENCE, check=False
         )
 
     def require(self, *command: str | pathlib.Path) -> str:
         result = self.run(*command)
         if result.returncode != 0:
-            raise Failure(f"{' '.join(map(str, command))}: status {result.returncode}: {result.stderr[-400:]}")
+            said = result.stdout + result.stderr
+            raise Failure(f"{' '.join(map(str, command))}: status {result.returncode}: {said[-400:]}")
         return result.stdout
 
     def etcdctl(self, member: Member, *words: str, programs: pathlib.Path | None = None) -> list[str | pathlib.Path]:

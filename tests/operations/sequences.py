@@ -5,6 +5,11 @@
 
 Each seed starts on netcd or on one of the given releases of etcd, of which the last also provides the client. A seed
 that fails is repeated with etcd in the place of netcd, to show whether the fault is ours.
+
+    tests/operations/sequences.py artifacts/netcd --upgrade RELEASES/0.9.0 RELEASES/0.10.0
+
+With --upgrade, the folders hold earlier releases of netcd. Each seed starts on one of them, also loses volumes, repairs
+members and takes over, and upgrades at a random step. Half of the seeds then go back to the last of those releases.
 """
 
 import argparse
@@ -18,6 +23,7 @@ import tempfile
 
 from deployment import Deployment, Failure
 from steps import Operator
+from upgrades import Samples, Upgrader
 
 
 def play(seed: int, options: argparse.Namespace, is_control: bool) -> str | None:
@@ -29,7 +35,11 @@ def play(seed: int, options: argparse.Namespace, is_control: bool) -> str | None
         subject = folder / "control"
         subject.symlink_to(old)
     cluster = Deployment(folder, options.etcd[-1])
-    operator = Operator(seed, cluster, old, subject)
+    if options.upgrade:
+        previous = old if is_control else options.etcd[-1]
+        operator = Upgrader(seed, cluster, old, subject, previous, None if is_control else options.samples)
+    else:
+        operator = Operator(seed, cluster, old, subject)
     try:
         operator.work(options.steps)
     except (Failure, subprocess.SubprocessError) as failure:
@@ -45,7 +55,8 @@ def judge(seed: int, options: argparse.Namespace) -> bool:
     failure = play(seed, options, options.control)
     report = f"seed {seed} FAILED on {failure}" if failure else f"seed {seed} passed"
     if failure and not options.control:
-        report += f"\n  with etcd only: {play(seed, options, is_control=True) or 'passed'}"
+        control = "the earlier release" if options.upgrade else "etcd"
+        report += f"\n  with {control} only: {play(seed, options, is_control=True) or 'passed'}"
     print(report, flush=True)
     return failure is None
 
@@ -63,6 +74,10 @@ def main() -> int:
     parser.add_argument("--steps", type=int, default=5)
     parser.add_argument("--jobs", type=int, default=4)
     parser.add_argument("--control", action="store_true", help="run only etcd")
+    parser.add_argument("--upgrade", action="store_true", help="the other folders have earlier releases of netcd")
+    parser.add_argument(
+        "--samples", type=lambda text: Samples(folder_of(text)), help="keep a data directory for each marker here"
+    )
     options = parser.parse_args()
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
         results = list(pool.map(lambda seed: judge(seed, options), range(options.first, options.first + options.count)))

@@ -25,6 +25,9 @@ class Operator:
         self.has_role = False
         self.done: list[str] = []
 
+        # What each member has moved aside after damage that a step has caused.
+        self.set_aside: dict[str, set[pathlib.Path]] = {}
+
     def work(self, count: int) -> None:
         self.take(self.bootstrap)
         for _ in range(count):
@@ -57,8 +60,12 @@ class Operator:
             log = (self.cluster.folder / f"{member.name}.log").read_text()
             if alarm := next((line for line in log.splitlines() if ALARMS.search(line)), None):
                 raise Failure(f"{member.name} has logged {alarm[:400]}")
-            if any((self.cluster.folder / member.name / kind).exists() for kind in ("damaged", "divergent")):
+            if self.find_set_aside(member) - self.set_aside.get(member.name, set()):
                 raise Failure(f"{member.name} has set data aside")
+
+    def find_set_aside(self, member: Member) -> set[pathlib.Path]:
+        data = self.cluster.folder / member.name
+        return {path for kind in ("damaged", "divergent", "removed") for path in data.glob(f"{kind}/*")}
 
     def bootstrap(self) -> None:
         if self.random.random() < 0.3:
