@@ -2,6 +2,7 @@ using System.Collections;
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using System.Text.Json;
 using Netcd.Client.Connection;
 using Netcd.Client.Kv;
 using Netcd.Client.Recipes;
@@ -55,7 +56,7 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
 
     /// <summary>
     /// Occurs when the new value of a key cannot be converted. The copy keeps the key's previous value. Without a
-    /// handler, the mirror reports this to <see cref="EtcdClientOptions.OnBackgroundError"/>.
+    /// handler, the mirror reports this to <see cref="EtcdClientOptions.OnBackgroundError"/>, without the value.
     /// </summary>
     public event Action<string, Exception>? Unreadable;
 
@@ -366,7 +367,11 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
             }
             else
             {
-                (_etcd as EtcdClient)?.Options.OnBackgroundError?.Invoke(CannotRead(key), e);
+                // This report is usually logged, and most parsers quote the value. Ours for JSON gives its position.
+                Exception cause = e is InvalidDataException { InnerException: JsonException }
+                    ? e
+                    : new InvalidDataException($"The conversion threw {e.GetType().Name}.");
+                (_etcd as EtcdClient)?.Options.OnBackgroundError?.Invoke(CannotRead(key), cause);
             }
 
             value = default;

@@ -19,16 +19,27 @@ public static class EtcdMirrorServiceExtensions
     /// <param name="read">Converts an entry into the value that the mirror holds.</param>
     /// <param name="serviceKey">The key that distinguishes several mirrors of one type, or null.</param>
     /// <param name="clientName">The name of a client from <c>AddKeyedEtcdClient</c>, or null.</param>
+    /// <exception cref="InvalidOperationException">Another mirror has this type and service key.</exception>
     public static IServiceCollection AddEtcdMirror<T>(
         this IServiceCollection services,
         KeyRange range,
         Func<EtcdEntry, T> read,
         object? serviceKey = null,
-        string? clientName = null) => services
-        .AddKeyedSingleton(
-            serviceKey, (provider, _) => ClientRegistration.Find(provider, clientName).StartMirror(range, read))
-        .AddSingleton<IHostedService>(
-            provider => new MirrorStart(() => provider.GetRequiredKeyedService<EtcdMirror<T>>(serviceKey)));
+        string? clientName = null)
+    {
+        if (services.Any(other => other.ServiceType == typeof(EtcdMirror<T>) && Equals(other.ServiceKey, serviceKey)))
+        {
+            throw new InvalidOperationException(
+                $"The mirror of \"{range.Start}\" would replace another EtcdMirror<{typeof(T).Name}>. Give each one "
+                + "its own serviceKey, and inject them with [FromKeyedServices].");
+        }
+
+        return services
+            .AddKeyedSingleton(
+                serviceKey, (provider, _) => ClientRegistration.Find(provider, clientName).StartMirror(range, read))
+            .AddSingleton<IHostedService>(
+                provider => new MirrorStart(() => provider.GetRequiredKeyedService<EtcdMirror<T>>(serviceKey)));
+    }
 
     /// <summary>Obsolete, because a string selects one key although it is usually meant as a prefix.</summary>
     [Obsolete("A string selects one key. Use EtcdKeys.Prefix for all keys that start with it, or EtcdKeys.One.")]

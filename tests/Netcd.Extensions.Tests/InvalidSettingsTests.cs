@@ -127,6 +127,18 @@ public sealed class InvalidSettingsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_new_version_does_not_start_from_a_copy_that_it_rejects()
+    {
+        await _etcd.PutAsync("app/Shop/Size", "500");
+        (await StartAsync()).Dispose();
+        _validate = RequireSize;
+
+        Exception refusal = await Assert.ThrowsAsync<InvalidDataException>(StartAsync);
+
+        Assert.Contains($"{_copy} cannot be used either: Validate threw", refusal.Message);
+    }
+
+    [Fact]
     public async Task A_new_version_that_accepts_the_value_starts_with_it()
     {
         _validate = RequireSize;
@@ -148,15 +160,8 @@ public sealed class InvalidSettingsTests : IAsyncLifetime
     {
         var rejected = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         IConfigurationBuilder builder = isManager ? new ConfigurationManager() : new ConfigurationBuilder();
-        builder.AddJsonStream(new MemoryStream("""{ "Limit": 10 }"""u8.ToArray()));
-        builder.AddEtcd("app/", options =>
-        {
-            Connect(options);
-            options.OnProblem = _ => rejected.TrySetResult();
-            options.Validate = static all => ArgumentOutOfRangeException.ThrowIfGreaterThan(
-                all.GetValue("Shop:Size", 0), all.GetValue("Limit", 0));
-        });
-        IConfigurationRoot settings = builder.AddEtcd("limits/", Connect).Build();
+        builder.AddJsonStream(new MemoryStream("""{ "Limit": 10 }"""u8.ToArray())).AddEtcd("limits/", Connect);
+        IConfigurationRoot settings = AddLimitedSource(builder, rejected).Build();
         using var end = (IDisposable)settings;
 
         await _etcd.PutAsync("app/Shop/Size", "20");
@@ -166,6 +171,36 @@ public sealed class InvalidSettingsTests : IAsyncLifetime
         await _etcd.PutAsync("limits/Limit", "20");
         await Soon.TrueAsync(() => settings["Shop:Size"] == "20");
     }
+
+    [Theory]
+    [InlineData(false, 5)]
+    [InlineData(false, 50)]
+    [InlineData(true, 5)]
+    [InlineData(true, 50)]
+    public async Task A_change_must_pass_both_with_later_sources_and_as_a_starting_host_sees_it(
+        bool isManager, int laterLimit)
+    {
+        var rejected = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await _etcd.PutAsync("limits/Limit", $"{laterLimit}");
+        IConfigurationBuilder builder = isManager ? new ConfigurationManager() : new ConfigurationBuilder();
+        builder.AddInMemoryCollection([new("Limit", "10")]);
+        IConfigurationRoot settings = AddLimitedSource(builder, rejected).AddEtcd("limits/", Connect).Build();
+        using var end = (IDisposable)settings;
+
+        await _etcd.PutAsync("app/Shop/Size", $"{Math.Min(laterLimit, 10) + 1}");
+
+        await Soon.Async(rejected.Task);
+        Assert.Equal("1", settings["Shop:Size"]);
+    }
+
+    private IConfigurationBuilder AddLimitedSource(IConfigurationBuilder builder, TaskCompletionSource rejected) =>
+        builder.AddEtcd("app/", options =>
+        {
+            Connect(options);
+            options.OnProblem = _ => rejected.TrySetResult();
+            options.Validate = static all => ArgumentOutOfRangeException.ThrowIfGreaterThan(
+                all.GetValue("Shop:Size", 0), all.GetValue("Limit", 0));
+        });
 
     private static void RequireSize(IConfiguration settings)
     {

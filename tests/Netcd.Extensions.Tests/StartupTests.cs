@@ -179,6 +179,19 @@ public sealed class StartupTests : IDisposable
         Assert.Equal((true, 3), (prices.IsLoaded, prices["prices/tea"]));
     }
 
+    [Fact]
+    public void A_second_mirror_of_one_type_needs_a_service_key()
+    {
+        IServiceCollection services = new ServiceCollection()
+            .AddEtcdMirror(EtcdKeys.Prefix("prices/"), static entry => entry.Revision)
+            .AddEtcdMirror(EtcdKeys.Prefix("stock/"), static entry => entry.Revision, serviceKey: "stock");
+
+        Exception refusal = Assert.Throws<InvalidOperationException>(
+            () => services.AddEtcdMirror(EtcdKeys.Prefix("orders/"), static entry => entry.Revision));
+
+        Assert.Contains("serviceKey", refusal.Message);
+    }
+
     private sealed class Reports : BackgroundService
     {
         protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.CompletedTask;

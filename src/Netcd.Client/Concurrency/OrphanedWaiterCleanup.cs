@@ -37,9 +37,12 @@ internal static class OrphanedWaiterCleanup
     /// <summary>Deletes the keys that a lease has released, and that a restore has brought back.</summary>
     /// <param name="client">The client.</param>
     /// <param name="lease">The lease.</param>
-    /// <param name="earlier">A revision that the cluster no longer has if it was restored.</param>
+    /// <param name="earlier">
+    /// The revision before a jump or a fall. Without one, the lease never ends here. Keys that are known to be released
+    /// are deleted all the same, because new writes can hide that a restore took the revision back.
+    /// </param>
     /// <exception cref="RpcException">It failed.</exception>
-    public static async Task DeleteRestoredAsync(EtcdClient client, LeaseHandle lease, long earlier)
+    public static async Task DeleteRestoredAsync(EtcdClient client, LeaseHandle lease, long? earlier)
     {
         EtcdBytes ending = $"/{lease.Id:x}";
         LeaseTimeToLiveResponse attached =
@@ -59,8 +62,8 @@ internal static class OrphanedWaiterCleanup
             {
                 await DeleteAsync(client, key, pair.CreateRevision, lease.Lost).ConfigureAwait(false);
             }
-            else if (wasReleased is null && pair.Value.IsEmpty
-                && !await HasRevisionAsync(client, key, earlier, lease.Lost).ConfigureAwait(false))
+            else if (wasReleased is null && pair.Value.IsEmpty && earlier is { } before
+                && !await HasRevisionAsync(client, key, before, lease.Lost).ConfigureAwait(false))
             {
                 // It may also be a lock that is held through another API, whose holder must learn of its end.
                 await lease.DisposeAsync().ConfigureAwait(false);

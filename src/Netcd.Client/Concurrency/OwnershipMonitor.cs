@@ -7,17 +7,20 @@ using Netcd.Rpc;
 namespace Netcd.Client.Concurrency;
 
 /// <summary>
-/// Detects that a lock or leadership is lost, because its lease ended or its key was deleted. The key is watched only
-/// once a waiter or the holder asks for the token. Thread-safe.
+/// Detects that a lock or leadership is lost, because its lease ended or its key was deleted. The key is watched once
+/// somebody asks for the token or it was held for a second, so a short lock costs no watch. Thread-safe.
 /// </summary>
 internal sealed class OwnershipMonitor(EtcdClient client, LeaseHandle lease, EtcdBytes key, long revision)
 {
+    private static readonly TimeSpan LongestUnwatched = TimeSpan.FromSeconds(1);
+
     private readonly Lock _gate = new();
     // Never disposed: the holder may ask the token long after the place was given up.
     private readonly CancellationTokenSource _lost = new();
     private readonly CancellationTokenSource _given = new();
     private CancellationTokenRegistration _lease;
     private Task? _watching;
+    private ITimer? _delayedStart;
 
     /// <summary>Cancelled when the place is lost; not when it is given up.</summary>
     public CancellationToken Token
@@ -37,6 +40,19 @@ internal sealed class OwnershipMonitor(EtcdClient client, LeaseHandle lease, Etc
         }
     }
 
+    /// <summary>Makes sure that a late first look at the token shows an earlier loss.</summary>
+    /// <returns>A function that returns the token.</returns>
+    public Func<CancellationToken> BeginHolding()
+    {
+        lock (_gate)
+        {
+            _delayedStart ??= _watching is not null ? null : client.Options.Clock.CreateTimer(
+                static self => _ = ((OwnershipMonitor)self!).Token, this, LongestUnwatched, Timeout.InfiniteTimeSpan);
+        }
+
+        return () => Token;
+    }
+
     /// <summary>The holder gives the place up: its key goes, and that is no loss.</summary>
     public void End()
     {
@@ -44,6 +60,7 @@ internal sealed class OwnershipMonitor(EtcdClient client, LeaseHandle lease, Etc
         lock (_gate)
         {
             _lease.Unregister();
+            _delayedStart?.Dispose();
         }
     }
 

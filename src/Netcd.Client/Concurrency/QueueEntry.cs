@@ -54,7 +54,7 @@ internal sealed class QueueEntry
             place = await CreateAsync(place, value, isShared, cancellation).ConfigureAwait(false);
             lease.Places.Track(key, place.Revision, place.DeleteIfDetachedAsync);
             lease.Revisions.Note(place.Revision);
-            lease.OnRestored ??= earlier => OrphanedWaiterCleanup.DeleteRestoredAsync(client, lease, earlier);
+            lease.OnReconnected ??= earlier => OrphanedWaiterCleanup.DeleteRestoredAsync(client, lease, earlier);
         }
         catch (RpcException e) when (e.Code == RpcStatusCode.NotFound)
         {
@@ -183,11 +183,12 @@ internal sealed class QueueEntry
     /// <summary>The won election.</summary>
     /// <param name="resign">Resigns.</param>
     public Leadership ToLeadership(Func<ValueTask> resign) =>
-        new(Key, Revision, () => _loss.Token, ChangeValueAsync, resign);
+        new(Key, Revision, _loss.BeginHolding(), ChangeValueAsync, resign);
 
     /// <summary>The lock that was won.</summary>
     /// <param name="release">Releases it.</param>
-    public HeldLock ToLock(Func<ValueTask> release) => new(Key, Revision, () => _loss.Token, release) { HeaderRevision = HeaderRevision };
+    public HeldLock ToLock(Func<ValueTask> release) =>
+        new(Key, Revision, _loss.BeginHolding(), release) { HeaderRevision = HeaderRevision };
 
     /// <summary>Changes the value of the key, if the place is still held.</summary>
     /// <exception cref="LeaseLostException">It is not.</exception>

@@ -44,8 +44,8 @@ public sealed class LeaseHandle : IAsyncDisposable
     /// <summary>The revisions that its renewals and queue keys have seen.</summary>
     internal RevisionTrail Revisions { get; } = new();
 
-    /// <summary>A cleanup to run when the revision has jumped or fallen. It gets the revision before that.</summary>
-    internal Func<long, Task>? OnRestored { get; set; }
+    /// <summary>A cleanup to run after a reconnect. It gets the revision before a jump or a fall, or null.</summary>
+    internal Func<long?, Task>? OnReconnected { get; set; }
 
     /// <summary>Whether the lease was given up without word from the cluster, which may be unreachable.</summary>
     internal bool IsAbandoned => _lost.IsCancellationRequested && !_isGone;
@@ -152,8 +152,8 @@ public sealed class LeaseHandle : IAsyncDisposable
                     // A proxy keeps the stream open, so the term counts too.
                     (var before, peer) = (peer, (_stream.Openings, renewed.Header?.RaftTerm));
                     bool isReconnected = before.Openings > 0 && peer != before;
-                    if (Revisions.NoteRenewal(renewed.Header?.Revision ?? 0, isReconnected) is { } earlier
-                        && OnRestored is { } cleanup)
+                    long? earlier = Revisions.NoteRenewal(renewed.Header?.Revision ?? 0, isReconnected);
+                    if (isReconnected && OnReconnected is { } cleanup)
                     {
                         _ = _leases.CleanUpAsync(() => cleanup(earlier));
                     }

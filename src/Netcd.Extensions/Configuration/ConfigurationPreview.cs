@@ -32,24 +32,11 @@ internal sealed class ConfigurationPreview : IDisposable
         : new CompositeChangeToken([.. Providers().Select(static provider => provider.GetReloadToken())]);
 
     /// <summary>Returns the configuration with these settings. Disposing it does not affect the application.</summary>
-    public ConfigurationRoot With(IDictionary<string, string?> settings)
-    {
-        List<IConfigurationProvider> providers = Providers();
-        int own = providers.FindIndex(
-            provider => provider is EtcdConfigurationProvider etcd && ReferenceEquals(etcd.Source, _source));
-        providers = providers.ConvertAll<IConfigurationProvider>(static provider => new Borrowed(provider));
-        if (own < 0)
-        {
-            // A manager lists a provider only after its first load.
-            providers.Add(new Proposed(settings));
-        }
-        else
-        {
-            providers[own] = new Proposed(settings);
-        }
+    public ConfigurationRoot With(IDictionary<string, string?> settings) => Combine(settings, static _ => true);
 
-        return new ConfigurationRoot(providers);
-    }
+    /// <summary>Returns it as a starting host sees it, which has not loaded all later sources yet.</summary>
+    public ConfigurationRoot AtStartWith(IDictionary<string, string?> settings) =>
+        Combine(settings, later => _sources is not null && later is not EtcdConfigurationProvider);
 
     public void Dispose()
     {
@@ -57,6 +44,20 @@ internal sealed class ConfigurationPreview : IDisposable
         {
             (_others as IDisposable)?.Dispose();
         }
+    }
+
+    private ConfigurationRoot Combine(IDictionary<string, string?> settings, Func<IConfigurationProvider, bool> keeps)
+    {
+        // A manager lists a provider only after its first load, so this source may be missing.
+        List<IConfigurationProvider> providers = Providers();
+        bool IsOther(IConfigurationProvider provider) =>
+            !(provider is EtcdConfigurationProvider etcd && ReferenceEquals(etcd.Source, _source));
+        return new ConfigurationRoot(
+        [
+            .. providers.TakeWhile(IsOther).Select(static earlier => new Borrowed(earlier)),
+            new Proposed(settings),
+            .. providers.SkipWhile(IsOther).Skip(1).Where(keeps).Select(static later => new Borrowed(later)),
+        ]);
     }
 
     private List<IConfigurationProvider> Providers()

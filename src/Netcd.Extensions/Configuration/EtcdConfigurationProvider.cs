@@ -193,16 +193,25 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
                 return false;
             }
 
-            Data = _source.Convert(copied.Entries);
+            Data = ConvertCopy(copied);
             DateTime written = File.GetLastWriteTimeUtc(_copy.FilePath);
             problem += $" The application starts with the copy {_copy.FilePath} from {written:u}.";
             return true;
         }
         catch (Exception e) when (LastGoodCopy.IsFailure(e))
         {
-            problem += $" Its copy {_copy!.FilePath} cannot be read either: {SettingsReader.Describe(e)}";
+            problem += $" Its copy {_copy!.FilePath} cannot be used either: {SettingsReader.Describe(e)}";
             return false;
         }
+    }
+
+    /// <exception cref="InvalidDataException">This version of the application rejects the copy.</exception>
+    private Dictionary<string, string?> ConvertCopy(SettingsSnapshot copied)
+    {
+        Dictionary<string, string?> settings = _source.Convert(copied.Entries);
+        return _validator?.FindErrorAtStart(settings) is { } error
+            ? throw new InvalidDataException($"Validate threw {SettingsError.Describe(error, settings, settings)}.")
+            : settings;
     }
 
     private Task FollowAsync(IEtcdClient etcd, TaskCompletionSource loaded, CancellationTokenSource stop)
@@ -267,7 +276,7 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
         {
             lock (_gate)
             {
-                Data = _current is null ? _source.Convert(known!.Entries) : Data;
+                Data = _current is null ? ConvertCopy(known!) : Data;
             }
 
             return $"{Subject} has no keys, although nothing deleted them, so the cluster may have lost its data. "

@@ -15,22 +15,37 @@ internal sealed class SettingsValidator(Action<IConfiguration> validate, Configu
     {
         Interlocked.Exchange(ref _waiting, null)?.Dispose();
         IChangeToken others = preview.GetReloadToken();
-        using ConfigurationRoot proposed = preview.With(settings);
-        try
-        {
-            validate(proposed);
-            return null;
-        }
-        catch (Exception e)
+        Exception? error = Run(preview.With(settings)) ?? FindErrorAtStart(settings);
+        if (error is not null)
         {
             Interlocked.Exchange(ref _waiting, others.RegisterChangeCallback(_ => retry(), null))?.Dispose();
-            return e;
         }
+
+        return error;
     }
+
+    /// <summary>Returns the exception with which a starting host rejects the settings, or null.</summary>
+    public Exception? FindErrorAtStart(IDictionary<string, string?> settings) => Run(preview.AtStartWith(settings));
 
     public void Dispose()
     {
         Interlocked.Exchange(ref _waiting, null)?.Dispose();
         preview.Dispose();
+    }
+
+    private Exception? Run(ConfigurationRoot proposed)
+    {
+        using (proposed)
+        {
+            try
+            {
+                validate(proposed);
+                return null;
+            }
+            catch (Exception e)
+            {
+                return e;
+            }
+        }
     }
 }

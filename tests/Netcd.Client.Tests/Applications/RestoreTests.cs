@@ -93,10 +93,27 @@ public sealed class RestoreTests : IAsyncLifetime
         Assert.False(session.Lost.IsCancellationRequested);
     }
 
+    [Fact]
+    public async Task A_holder_watches_its_lock_before_it_first_asks_whether_it_is_lost()
+    {
+        await using IEtcdSession session = await _etcd.OpenSessionAsync(TimeSpan.FromMinutes(30));
+        await using HeldLock held = await session.LockAsync("lock");
+        await _etcd.Leases.KeepAliveOnceAsync(session.LeaseId);
+        await using EtcdClient other = _original.CreateClient();
+
+        await other.Leases.RevokeAsync(session.LeaseId);
+
+        // The next renewal is minutes away, so only a watch of the key can notice the revocation.
+        await Soon.TrueAsync(() => session.Lost.IsCancellationRequested);
+        Assert.True(held.Lost.IsCancellationRequested);
+    }
+
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_released_lock_that_returns_is_deleted_and_other_keys_of_its_lease_stay(bool isHeldAgain)
+    [InlineData(false, 0)]
+    [InlineData(true, 0)]
+    [InlineData(false, 20)]
+    public async Task A_released_lock_that_returns_is_deleted_and_other_keys_of_its_lease_stay(
+        bool isHeldAgain, int writesAfterRestore)
     {
         await using IEtcdSession session = await _etcd.OpenSessionAsync(TimeSpan.FromSeconds(15));
         await _etcd.Leases.KeepAliveOnceAsync(session.LeaseId);
@@ -110,6 +127,7 @@ public sealed class RestoreTests : IAsyncLifetime
         await WriteAsync(_etcd, "after the backup", "", 3);
         await released.DisposeAsync();
         await using HeldLock? again = isHeldAgain ? await session.LockAsync("released") : null;
+        await WriteAsync(_direct, "after the restore", "", writesAfterRestore);
 
         await RestoreAsync();
 

@@ -160,6 +160,7 @@ public sealed partial class SlipTests : IAsyncLifetime
         Assert.Equal(["p/tea"], mirror.Keys);
         Assert.Contains("p/coffee", Assert.Single(_etcd.StaleMirrors));
         Assert.Contains("p/coffee", Assert.Single(_errors));
+        Assert.DoesNotContain("3,50", _errors.Single());
         await _etcd.PutAsync("p/coffee", "4");
         await Soon.TrueAsync(() => mirror.Count == 2 && _etcd.StaleMirrors.Count == 0);
     }
