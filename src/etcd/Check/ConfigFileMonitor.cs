@@ -69,13 +69,18 @@ internal sealed class ConfigFileMonitor(
         settings.FirstOrDefault(setting => setting.Spec.Target == spec.Target)?.Value.Text
         ?? (spec.SetsOnlyIfGiven ? null : FlagTable.Get(spec.Target).DefaultValue.Text);
 
+    /// <summary>Whether a setting has done its job at the start, so that its change needs no restart.</summary>
+    private static bool IsSpent(FlagSpec spec, IReadOnlyList<FlagSetting> written) =>
+        spec.Target.StartsWith("initial-cluster", StringComparison.Ordinal)
+        || (spec.Target is "force-new-cluster" or "take-over-from" or "take-over-accept-loss"
+            && ValueOf(spec, written) == ValueOf(spec, []));
+
     private void ReportPending(IReadOnlyList<FlagSetting> written)
     {
-        // The settings for the bootstrap have done their job, so a restart would not apply them either.
         string[] pending =
         [
             .. written.Concat(running).Select(static setting => setting.Spec).DistinctBy(static spec => spec.Target)
-                .Where(static spec => !spec.Target.StartsWith("initial-cluster", StringComparison.Ordinal))
+                .Where(spec => !IsSpent(spec, written))
                 .Where(spec => ValueOf(spec, written) != ValueOf(spec, running))
                 .Select(static spec => spec.ConfigKey),
         ];

@@ -18,6 +18,9 @@ internal sealed partial class ClientFiles(InitFolder folder, InitSettings settin
     /// <summary>The clients that got a certificate in this run.</summary>
     public IEnumerable<string> Issued => _named.Where(name => folder.Written.Contains(FileOf(name, "client.crt")));
 
+    /// <summary>The clients that the command line names, and that keep their revoked certificate.</summary>
+    public IReadOnlyList<string> StillRevoked { get; private set; } = [];
+
     /// <summary>Returns the path of a client's file relative to the directory of the cluster.</summary>
     public static string FileOf(string client, string file = Environment) => $"{InitFolder.Clients}/{client}/{file}";
 
@@ -40,13 +43,18 @@ internal sealed partial class ClientFiles(InitFolder folder, InitSettings settin
     }
 
     /// <summary>Writes the missing files of the clients that the command line names.</summary>
-    /// <remarks>A revoked certificate counts as missing.</remarks>
+    /// <remarks>
+    /// A certificate that this run revokes counts as missing. One that was revoked earlier does not, because a script
+    /// that repeats the first command must not let that client in again.
+    /// </remarks>
     public void Write(
         Authority authority, RevocationFiles revocations, IReadOnlyList<PlannedMember> members, DateTimeOffset end)
     {
+        var issued = new IssuedCertificates(folder);
+        issued.Record();
         foreach (string client in _named)
         {
-            if (revocations.IsRevoked(client))
+            if (settings.Revoked.Contains(client) && folder.Has(FileOf(client, "client.crt")))
             {
                 File.Delete(folder.PathOf(FileOf(client, "client.key")));
                 File.Delete(folder.PathOf(FileOf(client, "client.crt")));
@@ -57,6 +65,9 @@ internal sealed partial class ClientFiles(InitFolder folder, InitSettings settin
             string directory = folder.FullPathOf($"{InitFolder.Clients}/{client}");
             folder.Write(FileOf(client), MemberTexts.ClientEnvironment(directory, client, members));
         }
+
+        issued.Record();
+        StillRevoked = [.. _named.Where(revocations.IsRevoked)];
     }
 
     /// <summary>Points all clients to the current members. Other lines of their files stay as they are.</summary>

@@ -32,7 +32,7 @@ internal sealed partial class InitCommand(StandardStreams streams)
         new(User, FlagKind.List, "", "comma-separated users who get a certificate in addition to root"),
         new(Client, FlagKind.List, "",
             "clients who get a certificate without a user name, for password logins"),
-        new(Revoke, FlagKind.List, "", "comma-separated users or clients whose current certificate is revoked"),
+        new(Revoke, FlagKind.List, "", "comma-separated users or clients whose certificates are all revoked"),
         Flag.Text(BackupTo, "directory or s3://BUCKET/PREFIX for the encrypted backup of a new cluster"),
         Flag.Number(Days, "number of days for which new certificates are valid", 3650),
         Flag.Text(ConfigDir,
@@ -134,7 +134,7 @@ internal sealed partial class InitCommand(StandardStreams streams)
             etcd init --dir out --user alice
             etcd init --dir out d=10.0.0.4 e=10.0.0.5
 
-          Revoke the certificate in out/clients/alice, or revoke it and issue a new one (root always gets one):
+          Revoke the certificates of alice, or revoke them and issue a new one (root always gets one):
             etcd init --dir out --revoke alice
             etcd init --dir out --revoke alice --user alice
 

@@ -5,6 +5,9 @@ namespace Netcd.Etcd.Init;
 /// <summary>The files of a member that people read and change. Pure.</summary>
 internal static class MemberTexts
 {
+    /// <summary>Marks a configuration that had a revocation list from its first start.</summary>
+    public const string RevocationComment = "`etcd init --revoke` maintains this list.";
+
     /// <summary>Its configuration, as netcd and etcd from 3.4 on read it.</summary>
     /// <param name="member">The member.</param>
     /// <param name="place">Where its files will be.</param>
@@ -33,7 +36,7 @@ internal static class MemberTexts
           key-file: {Yaml(place.ConfigDir + "/server.key")}
           trusted-ca-file: {Yaml(place.ConfigDir + "/ca.crt")}
           client-cert-auth: true
-          # `etcd init --revoke` maintains this list. It is merged in, so that a crl-file of your own takes precedence.
+          # {RevocationComment} It is merged in, so that a crl-file of your own takes precedence.
           <<:
             crl-file: {Yaml($"{place.ConfigDir}/{RevocationFiles.FileName}")}
 

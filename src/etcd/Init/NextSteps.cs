@@ -15,9 +15,14 @@ internal sealed class NextSteps(InitFolder folder, ClusterFiles files, long days
     /// <param name="end">When the new certificates expire.</param>
     public string Describe(DateTimeOffset end)
     {
+        foreach (string client in files.Clients.StillRevoked)
+        {
+            Line($"{client} stays revoked. To give it a new certificate, add --revoke {client} to this command.");
+        }
+
         if (folder.Written.Count == 0 && files.Revocations.Revoked.Count == 0)
         {
-            return $"{folder.Path} is already complete; nothing was changed.\n";
+            return $"{_text}{folder.Path} is already complete; nothing was changed.\n";
         }
 
         if (files.Revocations.Revoked.Count > 0)
@@ -59,6 +64,11 @@ internal sealed class NextSteps(InitFolder folder, ClusterFiles files, long days
         foreach (string client in clients.DefaultIfEmpty(ClientFiles.Administrator))
         {
             Step("Use it:", Source(client), "etcdctl endpoint health --cluster");
+        }
+
+        if (fresh.Length > 0 && files.Backup.Location.Length > 0)
+        {
+            Step("Check that the backup works:", "etcdctl doctor");
         }
 
         string authorities = folder.PathOf(InitFolder.Authorities);
@@ -118,7 +128,7 @@ internal sealed class NextSteps(InitFolder folder, ClusterFiles files, long days
             : [$"install -d -o etcd -g etcd -m 700 {ShellText.Quote(place.DataDir)}"];
         string backups = ShellText.Quote(place.BackupTo);
         string[] createBackups =
-            place.BackupTo.StartsWith('/') ? [$"test -d {backups} || install -d -o etcd -g etcd -m 700 {backups}"] : [];
+            place.BackupTo.StartsWith('/') ? [$"mkdir -p -m 700 {backups} && chown etcd {backups}"] : [];
         Step(
             $"Start, as root on {(members.Length > 1 ? "each machine" : members[0].Address)}:",
             [
@@ -200,7 +210,13 @@ internal sealed class NextSteps(InitFolder folder, ClusterFiles files, long days
             Line($"{copy} restart {member.Name} once `etcdctl member can-stop {member.Name}` allows it.");
         }
 
-        if (files.Revocations.Unprepared.Count == 0)
+        foreach (string name in files.Revocations.Retrofitted.Select(static member => member.Name))
+        {
+            Line($"\n{name} accepts the certificate unless it has restarted since crl-file was added to its settings.");
+            Line($"If it has not, restart {name} once `etcdctl member can-stop {name}` allows it.");
+        }
+
+        if (files.Revocations.Unprepared.Count + files.Revocations.Retrofitted.Count == 0)
         {
             Line("\nA member that has the new list refuses the certificate without a restart.");
         }

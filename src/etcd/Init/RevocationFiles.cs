@@ -1,4 +1,3 @@
-using System.Security.Cryptography.X509Certificates;
 using Netcd.Server.Tls;
 using Netcd.Telemetry.Logging;
 
@@ -15,12 +14,16 @@ internal sealed class RevocationFiles(InitFolder folder, IReadOnlyList<string> c
     private const string Original = $"{InitFolder.Authorities}/{FileName}";
 
     private readonly SortedSet<string> _serials = new(StringComparer.Ordinal);
+    private readonly IssuedCertificates _issued = new(folder);
 
     /// <summary>The clients whose certificates this run revokes, with the serial numbers.</summary>
     public List<(string Client, string Serial)> Revoked { get; } = [];
 
     /// <summary>The members that have no revocation list in their configuration before this run.</summary>
     public List<PlannedMember> Unprepared { get; } = [];
+
+    /// <summary>The members that started without a list, and may not have restarted since they got one.</summary>
+    public List<PlannedMember> Retrofitted { get; } = [];
 
     /// <summary>Reads the earlier revocations, and checks that the new ones can take effect.</summary>
     /// <exception cref="InitException">A list is damaged, a client is unknown, or a member has its own.</exception>
@@ -41,10 +44,14 @@ internal sealed class RevocationFiles(InitFolder folder, IReadOnlyList<string> c
 
         foreach (string client in clients.Distinct())
         {
-            string serial = SerialOf(client) ?? throw UnknownClient(client);
-            Revoked.Add((client, serial));
-            _serials.Add(serial);
+            string[] serials = [.. _issued.All().Where(each => each.Client == client).Select(static c => c.Serial)];
+            Revoked.AddRange(serials.Length > 0 ? serials.Select(s => (client, s)) : throw UnknownClient(client));
+            _serials.UnionWith(serials);
         }
+
+        Retrofitted.AddRange(found.Where(member => UsesCopy(member)
+            && !File.ReadAllText(folder.PathOf($"{member.Name}/{Installation.ConfigFile}"))
+                .Contains(MemberTexts.RevocationComment, StringComparison.Ordinal)));
 
         foreach (PlannedMember member in found.Where(member => clients.Count > 0 && !UsesCopy(member)))
         {
@@ -63,7 +70,8 @@ internal sealed class RevocationFiles(InitFolder folder, IReadOnlyList<string> c
     }
 
     /// <summary>Returns whether a client has a certificate that is revoked.</summary>
-    public bool IsRevoked(string client) => _serials.Count > 0 && SerialOf(client) is { } s && _serials.Contains(s);
+    public bool IsRevoked(string client) =>
+        _serials.Count > 0 && _issued.CurrentOf(client) is { } serial && _serials.Contains(serial);
 
     /// <summary>Writes all copies after a revocation, and otherwise those that members need and lack.</summary>
     public void Write(Authority authority, IReadOnlyList<PlannedMember> members)
@@ -100,17 +108,9 @@ internal sealed class RevocationFiles(InitFolder folder, IReadOnlyList<string> c
     private static string? WithList(string configuration, PlannedMember member) =>
         TlsSection.Set(configuration, TlsSection.Clients, "crl-file", MemberTexts.Yaml(CopyOf(member)));
 
-    private string? SerialOf(string client)
-    {
-        string file = ClientFiles.FileOf(client, "client.crt");
-        using X509Certificate2? certificate =
-            folder.Has(file) ? X509CertificateLoader.LoadCertificateFromFile(folder.PathOf(file)) : null;
-        return certificate is null ? null : RevocationList.SerialsOf(certificate, null)[0];
-    }
-
     private InitException UnknownClient(string client)
     {
-        string[] known = [.. folder.Find("client.crt").Select(static p => Path.GetFileName(Path.GetDirectoryName(p)!))];
+        string[] known = [.. _issued.All().Select(static each => each.Client).Distinct().Order(StringComparer.Ordinal)];
         return new InitException($"{folder.PathOf(ClientFiles.FileOf(client, ""))} has no certificate. "
             + (known.Length > 0 ? $"The clients are {string.Join(", ", known)}" : "Check --dir"));
     }

@@ -108,14 +108,16 @@ internal sealed class AuthTarget(AuthState current, AuthState declared, Applying
                     + "logged in as. Apply it with --user root, or with the certificate of root");
             }
         }
-        else if (!caller.HasCertificate && !target.Users.Keys.Any(MayHavePassword))
+        else if (!target.Users.Keys.Any(CanAdminister))
         {
             throw Refusal(
-                "enabling authentication would lock everyone out, because root has no password and you use no client "
-                + "certificate. Give root a password-env or a password-file, or connect with --cert");
+                "enabling authentication could lock everyone out, because the file gives root no password and you do "
+                + "not use an administrator's certificate. Give root a password-env or a password-file, or connect "
+                + "with the --cert of root");
         }
 
-        bool MayHavePassword(string user) =>
-            target.IsAdministrator(user) && (target.Passwords.ContainsKey(user) || current.Users.ContainsKey(user));
+        // The API does not tell whether an existing user has a password.
+        bool CanAdminister(string user) =>
+            target.IsAdministrator(user) && (target.Passwords.ContainsKey(user) || user == caller.Certified);
     }
 }

@@ -102,7 +102,8 @@ internal static class DoctorCommand
                     }),
             ],
         };
-        session.Print(new JsonAnswer<OverviewAnswer>(found, Write));
+        string? variable = commands.ClusterVariable(context);
+        session.Print(new JsonAnswer<OverviewAnswer>(found, (output, answer) => Write(output, answer, variable)));
         return found.State == "healthy" && found.Risks.All(static risk => risk.Severity != Severity.Critical) ? ExitCode.Success : ExitCode.Error;
     }
 
@@ -140,7 +141,7 @@ internal static class DoctorCommand
         return client;
     }
 
-    private static void Write(TextOutput output, OverviewAnswer found)
+    private static void Write(TextOutput output, OverviewAnswer found, string? variable)
     {
         output.Line(TerminalText.Printable(found.Sentence));
         if (found.Members.Any(static member => member.LeaderPriority > 0))
@@ -161,6 +162,12 @@ internal static class DoctorCommand
             output.Line("");
             output.Line($"{risk.Severity}: {TerminalText.Printable(risk.Title)}");
             Write(output, "  ", risk.Reason, risk.Command);
+        }
+
+        bool hasCommands = found.Next?.Command is not null || found.Risks.Any(static risk => risk.Command is not null);
+        if (variable is not null && hasCommands)
+        {
+            output.Line($"\nRun the commands above with the same {TerminalText.Printable(variable)}");
         }
 
         if (ReleaseList.Describe(found.Members.Select(static m => (m.Name, m.Release, m.Version))) is { } releases)

@@ -1,3 +1,4 @@
+using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Output;
 using Netcd.Etcdctl.Session;
@@ -29,6 +30,15 @@ internal sealed class SuggestedCommands(FlagValues flags)
     /// <summary>Returns a command line with the flags added to each call of etcdctl.</summary>
     public string? Complete(string? line) =>
         line is null ? null : string.Join(Then, line.Split(Then).Select(CompleteChain));
+
+    /// <summary>Returns the variable from which the commands take their cluster, as NAME=VALUE, or null.</summary>
+    /// <remarks>It may have been set for one command only, in a shell that otherwise reaches another cluster.</remarks>
+    public string? ClusterVariable(ToolContext context) => (
+        from flag in (string[])[GlobalFlags.Endpoints, GlobalFlags.DiscoverySrv]
+        where !_flags.Any(given => given.StartsWith($"--{flag}=", StringComparison.Ordinal))
+        let name = FlagEnvironment.NameOf(flag)
+        where context.Environment.GetValueOrDefault(name) is [_, ..]
+        select $"{name}={ShellText.Quote(context.Environment[name])}").FirstOrDefault();
 
     /// <summary>Returns a text with the flags added to each command between backticks.</summary>
     public string CompleteQuoted(string text) =>

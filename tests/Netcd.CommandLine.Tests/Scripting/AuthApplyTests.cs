@@ -62,6 +62,8 @@ public sealed class AuthApplyTests : IAsyncLifetime
     {
         Assert.Contains("lock everyone out", (await ApplyAsync("enabled: true\nusers: {root: {roles: [root]}}")).Error);
         Assert.Contains("needs the user root", (await ApplyAsync("enabled: true\nusers: {a: }")).Error);
+        await ApplyAsync("users: {root: {roles: [root]}}");
+        Assert.Contains("lock everyone out", (await ApplyAsync("enabled: true\nusers: {root: {roles: [root]}}")).Error);
         await ApplyAsync(Administrators + "  certified:\n");
         string before = (await RunAsync("auth", "export")).Output;
         const string Role = "users: {new: }\nroles:\n  r:\n  - access: read\n    ";

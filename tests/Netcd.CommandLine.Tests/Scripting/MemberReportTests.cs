@@ -46,7 +46,7 @@ public sealed class MemberReportTests(SharedServer server)
             $"--initial-cluster=r={peer}", $"--initial-advertise-peer-urls={peer}");
         string settings = $"name: r\ndata-dir: {files["data"]}\nlisten-client-urls: {client}\nemulated-version: '3.5'\n"
             + $"advertise-client-urls: {client}\nlisten-peer-urls: {peer}\ninitial-advertise-peer-urls: {peer}\n";
-        await File.WriteAllTextAsync(files["etcd.yml"], settings + "max-txn-ops: 200\n");
+        await File.WriteAllTextAsync(files["etcd.yml"], settings + "max-txn-ops: 200\nforce-new-cluster: true\n");
         await using EtcdProcess restored = await EtcdProcess.StartAsync(
             NetcdServer.Path,
             new EtcdOptions { Ports = (ports[0], ports[1]), Arguments = ["--config-file", files["etcd.yml"]] });
@@ -57,6 +57,12 @@ public sealed class MemberReportTests(SharedServer server)
         Assert.Contains("configuration file in max-txn-ops and quota-backend-bytes\n", report);
         Assert.Contains($"netcd {ProductVersion.Netcd} on r", report);
         Assert.Contains("r started from a restore at revision ", report);
+
+        // The variable may have been set for this command only, while the shell has that of another cluster.
+        ToolRun run = await new ToolRun { Environment = { ["ETCDCTL_ENDPOINTS"] = client } }
+            .RunAsync("etcdctl", "--command-timeout=30s", "doctor");
+        Assert.Contains($"Run the commands above with the same ETCDCTL_ENDPOINTS={client}\n", run.Output);
+        Assert.DoesNotContain("ETCDCTL_ENDPOINTS", report);
 
         await restored.TerminateAsync();
         await restored.RestartAsync();

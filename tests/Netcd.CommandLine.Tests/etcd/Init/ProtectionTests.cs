@@ -57,27 +57,51 @@ public sealed class ProtectionTests : IDisposable
     }
 
     [Fact]
-    public void A_revoked_client_gets_a_new_certificate_only_if_it_is_named_or_root()
+    public void A_revoked_client_gets_a_new_certificate_only_in_a_run_that_revokes_it()
     {
         Init("--user=shop");
         HashSet<string> old = [Serial("shop"), Serial("root")];
 
         Init("--revoke=shop,root");
         Assert.Equal((true, false), (old.Contains(Serial("shop")), old.Contains(Serial("root"))));
-        Init("--user=shop");
+        Assert.Contains("shop stays revoked", Init("--user=shop"));
+        Assert.Contains(Serial("shop"), old);
+        Init("--revoke=shop", "--user=shop");
 
         Assert.DoesNotContain(Serial("shop"), old);
         Assert.Equal(old, Revoked("default"));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_revocation_includes_the_certificates_from_before_a_renewal(bool isDirectoryDeleted)
+    {
+        Init("--user=shop,kept");
+        string first = Serial("shop");
+        Array.ForEach(Directory.GetFiles(_temp["clients/shop"], "client.*"), File.Delete);
+        Init("--user=shop");
+        HashSet<string> both = [first, Serial("shop")];
+        if (isDirectoryDeleted)
+        {
+            Directory.Delete(_temp["clients/shop"], recursive: true);
+        }
+
+        Init("--revoke=shop");
+
+        Assert.Equal(both, Revoked("default"));
+    }
+
     [Fact]
     public void A_member_without_a_list_gets_one_and_must_restart()
     {
-        Init("--user=shop", "a=10.0.0.1");
-        File.WriteAllText(Config("a"), Regex.Replace(File.ReadAllText(Config("a")), ".*(<<|crl-file):.*\n", ""));
+        Init("--user=shop,next", "a=10.0.0.1");
+        File.WriteAllText(
+            Config("a"), Regex.Replace(File.ReadAllText(Config("a")), ".*(<<:|crl-file:|--revoke).*\n", ""));
 
         Assert.Matches("(?s)ca.crl . ssh root@10.0.0.1 .*restart a once", Init("--revoke=shop"));
         Assert.Equal("/etc/etcd/ca.crl", Options("a").Tls.Client.CrlFile);
+        Assert.Contains("restart a once", Init("--revoke=next"));
     }
 
     [Theory]
@@ -99,8 +123,11 @@ public sealed class ProtectionTests : IDisposable
     [InlineData("127.0.0")]
     public void All_members_encrypt_the_backup_with_one_key(string network)
     {
-        Init("--backup-to=/mnt/copies", $"a={network}.1", $"b={network}.2");
+        string steps = Init("--backup-to=/mnt/copies", $"a={network}.1", $"b={network}.2");
 
+        // A mount point exists already, and belongs to root.
+        Assert.Equal(network == "10.0.0", steps.Contains("  mkdir -p -m 700 /mnt/copies && chown etcd /mnt/copies\n"));
+        Assert.Contains("  etcdctl doctor\n", steps);
         Assert.DoesNotContain("Not copied", Init($"c={network}.3"));
 
         string key = File.ReadAllText(_temp["ca/backup.key"]);
