@@ -37,8 +37,8 @@ internal sealed class FileCheck(StartFacts facts)
     /// <remarks>A member that joins a running cluster gets its data from there, so it may start.</remarks>
     public Exception? UnfinishedRestore() => BootstrapException.If(
         facts.HasUnfinishedRestore && (facts.Log is not null || Cluster is { Remotes.IsEmpty: true }),
-        $"a restore into {_options.DataDirectory} has not finished, so this member has no data. Wait for the restore "
-        + "if it is still running, and otherwise repeat it. To start without it, empty that directory"
+        $"a restore or a copy into {_options.DataDirectory} has not finished, so this member has no data. Wait if it "
+        + "is still running, and otherwise repeat it. To start without it, empty that directory"
         + (_options.WalDirectory is { } wal ? $" and {wal}" : ""));
 
     public Exception? DatabaseWithoutWal()

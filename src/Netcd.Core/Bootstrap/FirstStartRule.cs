@@ -20,6 +20,12 @@ internal sealed class FirstStartRule(ulong clusterId, ulong selfId, ImmutableArr
     /// </summary>
     public bool NeedsAllToBootstrap { get; init; }
 
+    /// <summary>This member's <see cref="PeerMembers.Origin"/>.</summary>
+    public ulong? Origin { get; init; }
+
+    /// <summary>Returns the origin of restored keys, which is never 0.</summary>
+    public static ulong OriginOf(long revision, long fingerprint) => (ulong)((revision << 1) ^ fingerprint) | 1;
+
     /// <summary>Returns whether a response comes from a member of a cluster that has started to work.</summary>
     public static bool IsRunning([NotNullWhen(true)] PeerMembers? response) =>
         response is { Standing: PeerStanding.Settled } && response.Members.Any(HasPublished);
@@ -46,12 +52,13 @@ internal sealed class FirstStartRule(ulong clusterId, ulong selfId, ImmutableArr
     /// <remarks>
     /// If the cluster has a history, an earlier start of this member was committed by a quorum. So the voters that
     /// cannot testify, together with this member, must be too few for a quorum. If no response shows any history, a
-    /// quorum of empty members may bootstrap, because a new cluster must be able to start without a minority.
+    /// quorum of empty members may bootstrap, because a new cluster must be able to start without a minority. That
+    /// quorum must have one origin, because Raft takes logs with the same initial members for equal.
     /// </remarks>
     public bool Permits(PeerMembers?[] responses)
     {
         PeerMembers[] own = [.. responses.OfType<PeerMembers>().Where(response => response.ClusterId == clusterId)];
-        if (own.Any(ProvesEarlierStart))
+        if (own.Any(ProvesEarlierStart) || WouldLoseRestore(own))
         {
             return false;
         }
@@ -59,13 +66,23 @@ internal sealed class FirstStartRule(ulong clusterId, ulong selfId, ImmutableArr
         int voters = 1 + Others.Count(static member => !member.IsLearner);
         int quorum = ReconfigurationGuard.Quorum(voters);
         return own.Any(HasHistory) ? 1 + Silent(responses).Count() < quorum || voters == 1
-            : NeedsAllToBootstrap ? own.Length == Others.Length
-            : 1 + own.Length >= quorum;
+            : (!NeedsAllToBootstrap || own.Length == Others.Length)
+                && 1 + own.Count(response => !HasOtherOrigin(response)) >= quorum;
     }
+
+    /// <summary>Returns whether a response comes from a member of this cluster that began with other keys.</summary>
+    public bool HasOtherOrigin(PeerMembers? response) =>
+        response?.ClusterId == clusterId && Origin is not null && response.Origin is not null
+        && response.Origin != Origin;
 
     /// <summary>Returns the other voters that did not testify.</summary>
     public IEnumerable<Member> Silent(PeerMembers?[] responses) =>
         Others.Where((member, i) => !member.IsLearner && !Testifies(responses[i]));
+
+    /// <summary>Whether empty members could outvote restored ones, whose keys a repair would then replace.</summary>
+    private bool WouldLoseRestore(PeerMembers[] own) => Origin == 0
+        ? !own.Any(HasHistory) && own.Any(HasOtherOrigin)
+        : Origin is not null && own.Any(static r => r.Origin == 0) && !own.Any(r => r.Origin == Origin);
 
     private bool Testifies(PeerMembers? response) =>
         response is { Standing: PeerStanding.Settled }

@@ -59,13 +59,20 @@ internal sealed class NewClusterCheck(
 
         // A member that its running cluster has removed needs a replacement and not a restore, as it is told later.
         var rule = new FirstStartRule(cluster.ClusterId, cluster.SelfId, cluster.Members);
-        return IsLate || responses.Any(rule.ProvesRemoval) ? null
-            : $"refusing to bootstrap an empty cluster: {options.DataDirectory} has no data, but the backup location "
-                + "has keys. Check that the volume is mounted"
-                + (_others.IsEmpty ? "" : ", and start any members that still have their data first")
-                + $". If all data is lost, run `etcdutl restore {options.BackupArguments} "
-                + (_others.IsEmpty ? "" : $"--revision={revision} ") + $"{RecoveryAdvice.RestoreFlags(options)}`"
-                + (_others.IsEmpty ? "" : ", and restore the other members to the same revision")
-                + ". For a new cluster, set another --backup-to";
+        if (IsLate || responses.Any(rule.ProvesRemoval))
+        {
+            return null;
+        }
+
+        // Members that already run have recorded later revisions than the one to which they were restored.
+        string remedy = responses.Any(FirstStartRule.IsRunning)
+            ? ". Other members are running. If they were just restored, repeat their restore here, with the same "
+              + $"--revision. Otherwise run `{RecoveryAdvice.ReplaceCommand(options.Name, options.PeerUrls)}` there"
+            : (_others.IsEmpty ? "" : ", and start any members that still have their data first")
+              + $". If all data is lost, run `etcdutl restore {options.BackupArguments} "
+              + (_others.IsEmpty ? "" : $"--revision={revision} ") + $"{RecoveryAdvice.RestoreFlags(options)}`"
+              + (_others.IsEmpty ? "" : ", and restore the other members to the same revision");
+        return $"refusing to bootstrap an empty cluster: {options.DataDirectory} has no data, but the backup location "
+            + $"has keys. Check that the volume is mounted{remedy}. For a new cluster, set another --backup-to";
     }
 }

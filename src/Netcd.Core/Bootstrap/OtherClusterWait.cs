@@ -1,4 +1,6 @@
+using Netcd.Core.Membership;
 using Netcd.Core.Replication.Peers;
+using Netcd.Core.State.Membership;
 using Netcd.Primitives;
 using Netcd.Protocol.Errors;
 using Netcd.Storage.Disk;
@@ -6,12 +8,13 @@ using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.Bootstrap;
 
-/// <summary>Keeps a member without data from bootstrapping while a listed peer has data in another cluster.</summary>
+/// <summary>Keeps a member without data from bootstrapping while a listed peer has other data.</summary>
 /// <remarks>
 /// A chart that scales a single server to three gives the new members the state <c>new</c>, and they would serve an
 /// empty cluster beside it. The member waits instead of failing, because the same evidence appears while a cluster is
 /// created anew one machine after another. A peer that falls silent may only be restarting, so it counts as gone only
-/// after a while. A marker carries that knowledge across a restart of this member.
+/// after a while. A marker carries that knowledge across a restart of this member. A peer of the same cluster counts
+/// if it was restored and has no quorum yet.
 /// </remarks>
 internal sealed class OtherClusterWait(
     MemberOptions options, Markers markers, IPeerCalls calls, IDisk disk, TimeProvider clock, ILog log)
@@ -29,6 +32,9 @@ internal sealed class OtherClusterWait(
 
     /// <summary>The peers that have shown data in the last round.</summary>
     private string[] _responding = [];
+
+    /// <summary>The last response that has shown data.</summary>
+    private PeerMembers? _evidence;
 
     /// <summary>Asks the peers once, and returns whether the member must wait.</summary>
     public async Task<bool> FindAsync(FormedCluster cluster, CancellationToken cancellation)
@@ -63,7 +69,7 @@ internal sealed class OtherClusterWait(
     /// </summary>
     public async Task WaitAsync(FormedCluster cluster, CancellationToken cancellation)
     {
-        Warn();
+        log.Warn(Explain(cluster), [("waiting-for", _seenAt.Keys.ToArray())]);
         long began = clock.GetTimestamp();
         bool mustWait = true;
         await RememberAsync();
@@ -83,15 +89,13 @@ internal sealed class OtherClusterWait(
             return null;
         }
 
-        if (peer.ClusterId == cluster.ClusterId)
-        {
-            return false;
-        }
-
         // etcd and earlier releases do not say. Their hash can be expensive, so one proof lasts while they respond.
-        bool hasData = peer.HasData
-            ?? (_responding.Contains(url) || await MayHaveWrittenAsync(url, peer.ClusterId, cancellation));
-        return !hasData && peer.Standing == PeerStanding.Replaying ? null : hasData;
+        bool isSameCluster = peer.ClusterId == cluster.ClusterId;
+        bool hasData = isSameCluster ? peer is { Origin: > 0, HasCommitted: false }
+            : peer.HasData
+                ?? (_responding.Contains(url) || await MayHaveWrittenAsync(url, peer.ClusterId, cancellation));
+        _evidence = hasData ? peer : _evidence;
+        return !hasData && !isSameCluster && peer.Standing == PeerStanding.Replaying ? null : hasData;
     }
 
     private async Task<bool> MayHaveWrittenAsync(string url, ulong clusterId, CancellationToken cancellation) =>
@@ -105,15 +109,24 @@ internal sealed class OtherClusterWait(
         markers.Write(Marker.OtherCluster, _seenAt.Keys);
     }
 
-    private void Warn()
+    private string Explain(FormedCluster cluster)
     {
+        const string Start =
+            "this member has no data and does not bootstrap a new cluster, because a peer in its --initial-cluster ";
+        string end = $". For a new cluster, stop that peer; it counts as gone after {GoneAfter.TotalSeconds} seconds";
+        if (_evidence?.ClusterId == cluster.ClusterId)
+        {
+            string files = ShellText.Path(options.DataDirectory + "/member");
+            return $"{Start}was restored. Stop this member, move {files} aside, and restore it like that peer{end}";
+        }
+
         string urls = ShellText.Quote(string.Join(',', options.PeerUrls));
-        log.Warn(
-            "this member has no data and does not bootstrap a new cluster, because a peer in its --initial-cluster has "
-            + "keys or users in another cluster. To join that cluster, run `etcdctl member add "
-            + $"{ShellText.Quote(options.Name)} --peer-urls={urls}` there, and start this member with the settings "
-            + $"that it prints. For a new cluster, stop that peer; it counts as gone after {GoneAfter.TotalSeconds} "
-            + "seconds",
-            [("waiting-for", _seenAt.Keys.ToArray())]);
+        Member? lost = _evidence?.Members.FirstOrDefault(
+            member => member.IsStarted && MemberUrls.SameSet(member.PeerUrls, options.PeerUrls));
+        string command = lost is not null
+            ? RecoveryAdvice.ReplaceCommand(lost.Name, [])
+            : $"etcdctl member add {ShellText.Quote(options.Name)} --peer-urls={urls}";
+        return $"{Start}has keys or users in another cluster. To join that cluster, run `{command}` there, and start "
+            + $"this member with the settings that it prints{end}";
     }
 }

@@ -42,7 +42,7 @@ internal sealed class StartInspection(MemberOptions options, IDisk disk, TimePro
             HasReplacement = repair is { Step: RepairStep.Install } && HasReceived(repair.Number),
             HasLegacyKeys = new LegacyDirectory(disk, directory, log).Exists,
             NewestSnapshotName = _snapshots.NewestIndex(),
-            HasUnfinishedRestore = new UnfinishedRestore(disk, directory).Exists,
+            HasUnfinishedRestore = new UnfinishedRestore(disk, directory) is { Exists: true } or { CopyExists: true },
             MisplacedData = hasWal ? null : NearbyData.FindRefusal(disk, directory, IsUnused),
         };
         if (facts.HasReplacement)

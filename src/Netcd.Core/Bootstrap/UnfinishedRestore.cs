@@ -3,16 +3,23 @@ using Netcd.Storage.Wal;
 
 namespace Netcd.Core.Bootstrap;
 
-/// <summary>Recognizes the files of a restore that was killed, or that is still running.</summary>
+/// <summary>Recognizes the files of a restore or a copy that was killed, or that is still running.</summary>
 internal sealed class UnfinishedRestore(IDisk disk, string dataDirectory)
 {
     /// <summary>The ending of the names under which a restore builds its directories.</summary>
     public const string Suffix = ".restoring";
 
+    /// <summary>The ending of the name under which <c>etcdutl backup</c> builds its copy.</summary>
+    public const string CopySuffix = ".unfinished";
+
     private readonly string _member = $"{dataDirectory}/member{Suffix}";
 
     /// <summary>Whether a restore has begun in the data directory, and there is no database yet.</summary>
     public bool Exists => (disk.DirectoryExists(_member) || IsLocked(_member))
+        && !disk.FileExists(dataDirectory + "/member/snap/db");
+
+    /// <summary>Whether a copy has begun in the data directory, and there is no database yet.</summary>
+    public bool CopyExists => disk.DirectoryExists($"{dataDirectory}/member{CopySuffix}")
         && !disk.FileExists(dataDirectory + "/member/snap/db");
 
     /// <summary>Returns whether that restore has already given a separate WAL its final name.</summary>

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Netcd.Core.Api;
+using Netcd.Core.Bootstrap;
 using Netcd.Core.Duties.Integrity;
 using Netcd.Core.Duties.Leader;
 using Netcd.Core.Duties.Recovery;
@@ -171,7 +172,13 @@ internal sealed partial class EtcdMember
     {
         var (options, world, files, _, calls, _, log) = _environment;
         _bootstrap = new BootstrapGuard(_environment, _applyLoop, Raft, AppliedIndex);
-        _lostData = new LostDataCheck(_environment, Raft, AppliedIndex, _bootstrap);
+        _lostData = new LostDataCheck(_environment, Raft, AppliedIndex, _bootstrap)
+        {
+            Origin = _bootstrap.WasBootstrapped ? 0
+                : StartsFromRestore && State.HasDatabase
+                    ? FirstStartRule.OriginOf(Store.AppliedRevision, Store.AppliedFingerprint)
+                : null,
+        };
         _takeover = new Takeover(_environment, AppliedIndex) { HasLeader = () => Members.HasLeader };
         _agreement = new AgreementParts(
             _environment, shared, AppliedIndex, _auth, _bootstrap, _takeover.Fence, Releases,

@@ -112,6 +112,7 @@ internal sealed class PeerHandler(MemberOptions options, ClusterMembership membe
             BackupPosition = BackupPosition(),
             HasCommitted = Bootstrap.HasCommitted,
             HasData = Repair is not null || HasData(),
+            Origin = LostData.Origin,
             Standing = standing,
             Started = [.. raft.Starts.Ids.Where(id => view.Find(id) is { ClientUrls.IsEmpty: true })],
             Takeover = takeover,

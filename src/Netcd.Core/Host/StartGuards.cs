@@ -66,7 +66,7 @@ internal static class StartGuards
             "an empty cluster replaces a lost volume") { NewCluster = static c => c.EarlierBackupAsync() },
 
         // OtherClusterWait delays the bootstrap instead of refusing it.
-        new("other-cluster", "a listed peer has keys or users under another cluster ID",
+        new("other-cluster", "a listed peer has keys or users under another cluster ID, or was just restored",
             "an empty cluster serves beside that peer"),
 
         // ClusterFormation applies these while it joins a running cluster.
@@ -83,6 +83,8 @@ internal static class StartGuards
 
         // These are duties of the running member: LostDataCheck, BootstrapGuard, TakeoverFence and AgreementCheck.
         new("first-start", "a peer knows an initial member whose log has no entry from a leader", ForgetfulVoter),
+        new("other-origin", "a peer began empty or from other restored keys, and too few began like this member",
+            WrongKeys),
         new("stranger", "a cluster that has grown from this single member calls it",
             "an empty cluster serves beside the old one"),
         new("other-bootstrap", "a peer has the same cluster ID, but another first request",

@@ -54,6 +54,17 @@ public sealed class KilledRestoreTests
     }
 
     [Fact]
+    public void No_member_bootstraps_beside_an_unfinished_copy()
+    {
+        NewDisk(null).CreateDirectory("/data/member.unfinished");
+
+        Member.Start();
+        _cluster.Run(() => Member.StartError is not null || Member.IsAnnounced);
+
+        Assert.Contains("has not finished", Member.StartError?.Message);
+    }
+
+    [Fact]
     public void The_WAL_of_a_finished_restore_is_not_taken_for_a_leftover()
     {
         Member.Options = Member.Options with { WalDirectory = "/wal" };

@@ -113,6 +113,21 @@ public sealed class OtherClusterTests
         Assert.Equal("value", added.Local("key"));
     }
 
+    [Fact]
+    public void A_waiting_member_whose_address_is_in_the_other_cluster_advises_its_replacement()
+    {
+        TestCluster cluster = new TestCluster(1, 3).Start();
+        cluster.Do(() => cluster.Members[0].PutAsync("key", "value"));
+        TestMember lost = cluster.Members[2];
+        lost.Kill();
+
+        (lost.Disk, lost.Options) = (new MemoryDisk(), lost.Options with { InitialClusterToken = "earlier" });
+        lost.Start();
+        cluster.RunFor(TimeSpan.FromSeconds(5));
+
+        Assert.True(lost.Log.Has("etcdctl member replace n2"));
+    }
+
     private TestMember Add(string name) => _cluster.Add(name, static o => o with { InitialCluster = Three });
 
     private void StartAdded(int seconds)

@@ -95,7 +95,7 @@ internal sealed class TestTransport(string url, TestNetwork network, SimWorld wo
     public Task<PeerResult<PeerMembers>> GetMembersAsync(string to, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(to, handler => new ValueTask<PeerResult<PeerMembers>>(PeerResult<PeerMembers>.Of(
             network.WithoutDataReport.Contains(to)
-                ? handler.ListMembers() with { HasData = null }
+                ? handler.ListMembers() with { HasData = null, Origin = null }
                 : handler.ListMembers())));
 
     public Task<PeerResult<PeerVersions>> GetVersionsAsync(string to, TimeSpan timeout, CancellationToken cancellation) =>

@@ -50,6 +50,9 @@ internal sealed class LostDataCheck
         }
     }
 
+    /// <inheritdoc cref="PeerMembers.Origin"/>
+    public required ulong? Origin { get; init; }
+
     /// <summary>Completes when the member takes part in Raft.</summary>
     public Task Released => _released.Task;
 
@@ -155,6 +158,7 @@ internal sealed class LostDataCheck
         var rule = new FirstStartRule(Files.ClusterId, Files.MemberId, View.Members)
         {
             NeedsAllToBootstrap = Options.AutoJoin,
+            Origin = Origin,
         };
         var survey = new PeerSurvey(_environment.Calls, NullLog.Instance);
         long warned = Clock.GetTimestamp();
@@ -182,16 +186,26 @@ internal sealed class LostDataCheck
             else if (IsHeld && Clock.GetElapsedTime(warned) > WarningInterval)
             {
                 warned = Clock.GetTimestamp();
-                string[] silent = [.. rule.Silent(responses).SelectMany(static member => member.PeerUrls)];
-                _environment.Log.Warn(
-                    "this member has no data and does not vote until other members confirm that it has not run "
-                    + "before; start them, or check the network and --initial-cluster-token",
-                    [("waiting-for", silent)]);
+                WarnOfHold(rule, responses);
             }
 
             await _bootstrap.HasHistory.WaitAtMostAsync(Pause, Clock);
             Stopping.ThrowIfCancellationRequested();
         }
+    }
+
+    private void WarnOfHold(FirstStartRule rule, PeerMembers?[] responses)
+    {
+        Member[] different = [.. rule.Others.Where((_, i) => rule.HasOtherOrigin(responses[i]))];
+        IEnumerable<Member> awaited = different.Length > 0 ? different : rule.Silent(responses);
+        _environment.Log.Warn(
+            different.Length > 0
+                ? "this member does not vote, because it and its peers began with different data, as when only some "
+                  + "were restored. Restore all members from the same snapshot, or to the same --revision of a backup. "
+                  + "Before you restore a member, stop it and move its data aside"
+                : "this member has no data and does not vote until other members confirm that it has not run "
+                  + "before; start them, or check the network and --initial-cluster-token",
+            [("waiting-for", awaited.SelectMany(static member => member.PeerUrls).ToArray())]);
     }
 
     // Without --auto-rejoin, a removed member stops as it does in etcd, when the others refuse its connections.

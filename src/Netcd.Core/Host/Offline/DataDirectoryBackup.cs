@@ -1,3 +1,4 @@
+using Netcd.Core.Bootstrap;
 using Netcd.Core.Membership;
 using Netcd.Core.Replication.Apply;
 using Netcd.Core.State.Backend;
@@ -22,7 +23,7 @@ namespace Netcd.Core.Host.Offline;
 /// <param name="log">Takes messages.</param>
 internal sealed class DataDirectoryBackup(BackupOptions options, IDisk disk, TimeProvider clock, ILog log)
 {
-    private const string UnfinishedSuffix = ".unfinished";
+    private const string UnfinishedSuffix = UnfinishedRestore.CopySuffix;
     private const int CopyBlock = 1 << 20;
     private const long NanosecondsPerMillisecond = 1_000_000;
 

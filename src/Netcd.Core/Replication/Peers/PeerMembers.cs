@@ -20,6 +20,12 @@ internal sealed record PeerMembers(ulong ClusterId, ImmutableArray<Member> Membe
     /// <summary>Whether the member has keys or users, or null if it does not say, as etcd does not.</summary>
     public bool? HasData { get; init; }
 
+    /// <summary>
+    /// Identifies the keys with which an initial member has begun: 0 after a bootstrap, and a hash after a restore. It
+    /// is null for other members, for etcd, and once the member has restarted with entries from a leader.
+    /// </summary>
+    public ulong? Origin { get; init; }
+
     /// <summary>Those of <see cref="Members"/> that have started, although their attributes do not show it.</summary>
     public ImmutableSortedSet<ulong> Started { get; init; } = [];
 

@@ -41,6 +41,7 @@ internal sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
                         BackupPosition = answer.BackupPosition,
                         HasCommitted = answer.HasCommitted,
                         HasData = answer.HasData,
+                        Origin = answer.Origin,
                         Standing = answer.Standing,
                         Started = answer.Started,
                         Takeover = answer.Takeover,
@@ -216,6 +217,9 @@ internal sealed class HttpPeerCalls(PeerHttpClient http) : IPeerCalls
                 AccessDigest = long.TryParse(access, CultureInfo.InvariantCulture, out long digest) ? digest : 0,
                 HasCommitted = PeerResponse.Header(response, PeerHeaders.Committed).Length > 0,
                 HasData = bool.TryParse(PeerResponse.Header(response, PeerHeaders.HasData), out bool has) ? has : null,
+                Origin = MemberIds.TryParse(PeerResponse.Header(response, PeerHeaders.Origin), out ulong origin)
+                    ? origin
+                    : null,
                 Started = MemberIds.TryParseAll(PeerResponse.Header(response, PeerHeaders.Started), out var ids)
                     ? ids
                     : [],

@@ -28,6 +28,9 @@ internal sealed record PeerCallResponse(HttpStatusCode Status, string ClusterId,
     /// <inheritdoc cref="PeerMembers.HasData"/>
     public bool? HasData { get; init; }
 
+    /// <inheritdoc cref="PeerMembers.Origin"/>
+    public ulong? Origin { get; init; }
+
     /// <inheritdoc cref="PeerMembers.Started"/>
     public ImmutableSortedSet<ulong> Started { get; init; } = [];
 

@@ -56,6 +56,9 @@ internal static class PeerHeaders
     /// <summary>The <see cref="PeerMembers.HasData"/> of a member list. Only netcd sends it.</summary>
     internal const string HasData = "X-Netcd-Has-Data";
 
+    /// <summary>The <see cref="PeerMembers.Origin"/> of a member list, in hexadecimal. Only netcd sends it.</summary>
+    internal const string Origin = "X-Netcd-Origin";
+
     /// <summary>The <see cref="PeerMembers.Started"/> of a member list. Only netcd sends it.</summary>
     internal const string Started = "X-Netcd-Started";
 

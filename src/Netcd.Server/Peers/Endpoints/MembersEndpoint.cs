@@ -37,6 +37,11 @@ internal sealed class MembersEndpoint(HttpPeerTransport transport) : IHttpHandle
             exchange.ResponseHeaders[PeerHeaders.HasData] = hasData ? "true" : "false";
         }
 
+        if (list.Origin is { } origin)
+        {
+            exchange.ResponseHeaders[PeerHeaders.Origin] = MemberIds.ToText(origin);
+        }
+
         if (!list.Started.IsEmpty)
         {
             exchange.ResponseHeaders[PeerHeaders.Started] = MemberIds.ToList(list.Started);
