@@ -27,6 +27,13 @@ internal sealed class BackupFiles(InitFolder folder, string requested)
     public void Read(IReadOnlyList<PlannedMember> found, bool isLocal)
     {
         string wanted = requested.Length > 0 ? Resolve(isLocal) : "";
+        if (found.Count == 0 && wanted.Length == 0 && folder.Has(Original))
+        {
+            throw new InitException(
+                "this cluster had a backup, and no member's directory is left to tell its location. Add --backup-to. "
+                + $"To go on without a backup, move {folder.PathOf(Original)} to a safe place");
+        }
+
         if (found.Count == 0)
         {
             // An interrupted run may have given its key to some members already.

@@ -52,7 +52,7 @@ internal sealed class ClusterFiles(InitFolder folder, InitSettings settings)
         Check();
         FindReplacement();
         Clients.Check();
-        Revocations.Read(Found);
+        Revocations.Read(Found, addsMembers: Found.Count < Members.Count);
         Backup.Read(Found, Members[0].IsLocal);
         DateTimeOffset end = DateTimeOffset.UtcNow.AddDays(settings.Days);
         using var clients = Authority.Open(folder, "ca", "etcd clients and servers", end);

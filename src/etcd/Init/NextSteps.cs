@@ -202,6 +202,12 @@ internal sealed class NextSteps(InitFolder folder, ClusterFiles files, long days
                     member, RevocationFiles.FileName, " && chown -R etcd: " + ShellText.Quote(member.ConfigDir))));
         }
 
+        foreach (string name in files.Clients.ReadMemberNames().Except(files.Members.Select(static m => m.Name)))
+        {
+            Line($"\nIf {name} is still a member, it accepts the certificate, because {folder.PathOf(name)} is gone.");
+            Line("Put that directory back, and repeat this command.");
+        }
+
         foreach (PlannedMember member in files.Revocations.Unprepared)
         {
             string path = folder.PathOf($"{member.Name}/{Installation.ConfigFile}");

@@ -15,6 +15,7 @@ internal sealed class RevocationFiles(InitFolder folder, IReadOnlyList<string> c
 
     private readonly SortedSet<string> _serials = new(StringComparer.Ordinal);
     private readonly IssuedCertificates _issued = new(folder);
+    private bool _hasCopies;
 
     /// <summary>The clients whose certificates this run revokes, with the serial numbers.</summary>
     public List<(string Client, string Serial)> Revoked { get; } = [];
@@ -26,8 +27,10 @@ internal sealed class RevocationFiles(InitFolder folder, IReadOnlyList<string> c
     public List<PlannedMember> Retrofitted { get; } = [];
 
     /// <summary>Reads the earlier revocations, and checks that the new ones can take effect.</summary>
+    /// <param name="found">The existing members.</param>
+    /// <param name="addsMembers">Whether this run adds members, which get a copy.</param>
     /// <exception cref="InitException">A list is damaged, a client is unknown, or a member has its own.</exception>
-    public void Read(IReadOnlyList<PlannedMember> found)
+    public void Read(IReadOnlyList<PlannedMember> found, bool addsMembers)
     {
         // Every copy counts, so that an older ca directory from the safe cannot undo a revocation.
         foreach (string path in folder.Find(FileName).Append(folder.PathOf(Original)).Where(File.Exists))
@@ -35,11 +38,28 @@ internal sealed class RevocationFiles(InitFolder folder, IReadOnlyList<string> c
             try
             {
                 _serials.UnionWith(new RevocationList(path, NullLog.Instance).Serials);
+                _hasCopies = true;
             }
             catch (InvalidDataException e)
             {
                 throw new InitException($"{e.Message}. Remove it, and this command restores it from the other copies");
             }
+        }
+
+        if (clients.Count > 0 && found.Count == 0)
+        {
+            throw new InitException(
+                $"{folder.Path} has no directory of a member, so none would get the revocation. Check --dir, or put "
+                + "the members' directories back");
+        }
+
+        // A list that only the machines have may be the user's own, and its entries must not get lost.
+        if ((clients.Count > 0 || addsMembers) && !_hasCopies && found.FirstOrDefault(UsesCopy) is { } owner)
+        {
+            throw new InitException(
+                $"member {owner.Name} uses the revocation list {owner.CrlFile}, of which {folder.Path} has no copy. "
+                + $"Save that list as {folder.PathOf(Original)}, and from then on revoke only with this command. To "
+                + "keep maintaining it yourself, give it another name");
         }
 
         foreach (string client in clients.Distinct())
@@ -80,7 +100,7 @@ internal sealed class RevocationFiles(InitFolder folder, IReadOnlyList<string> c
         [
             .. from member in members
                let file = $"{member.Name}/{FileName}"
-               where clients.Count > 0 || member.IsNew || (UsesCopy(member) && !folder.Has(file))
+               where clients.Count > 0 || member.IsNew || (_hasCopies && UsesCopy(member) && !folder.Has(file))
                select file,
         ];
         if (copies.Length == 0)

@@ -104,6 +104,42 @@ public sealed class ProtectionTests : IDisposable
         Assert.Contains("restart a once", Init("--revoke=next"));
     }
 
+    [Fact]
+    public void A_list_of_the_user_that_has_the_same_name_is_never_replaced()
+    {
+        Init("--user=shop", "a=10.0.0.1");
+        File.Delete(_temp["a/ca.crl"]);
+        File.Move(_temp["ca/ca.crl"], _temp["own"]);
+
+        Assert.Contains("nothing was changed", Init("--user=shop"));
+        Assert.Contains("Save that list as", Init(["--revoke=shop"], expected: 1));
+        Assert.Contains("Save that list as", Init(["b=10.0.0.2"], expected: 1));
+        File.Move(_temp["own"], _temp["ca/ca.crl"]);
+        Init("--revoke=shop");
+    }
+
+    [Fact]
+    public void A_revocation_names_the_members_that_it_does_not_reach()
+    {
+        Init("--user=shop", "a=10.0.0.1", "b=10.0.0.2");
+
+        Directory.Delete(_temp["b"], recursive: true);
+        Assert.Contains("If b is still a member", Init("--revoke=shop"));
+        Directory.Delete(_temp["a"], recursive: true);
+        Assert.Contains("has no directory of a member", Init(["--revoke=shop"], expected: 1));
+    }
+
+    [Fact]
+    public void The_replacement_of_the_only_member_does_not_drop_its_backup()
+    {
+        Init("--backup-to=/mnt/copies", "a=10.0.0.1");
+        Directory.Delete(_temp["a"], recursive: true);
+
+        Assert.Contains("Add --backup-to", Init(["a=10.0.0.2"], expected: 1));
+        Init("--backup-to=/mnt/copies", "a=10.0.0.2");
+        Assert.Equal(File.ReadAllText(_temp["ca/backup.key"]), File.ReadAllText(_temp["a/backup.key"]));
+    }
+
     [Theory]
     [InlineData("--revoke=shpo", "has no certificate. The clients are root, shop")]
     [InlineData("--revoke=shop", "member a uses the revocation list /own.pem")]
