@@ -27,7 +27,7 @@ public sealed class MarkerSampleTests
         var disk = new LocalDisk();
 
         var preview = new StartPreview(options, disk, TimeProvider.System);
-        preview.Facts.Markers.Settle();
+        new Markers(disk, directory).Settle();
 
         Assert.Null(preview.Plan.Cause);
         Assert.Equal(StartKind.Restart, preview.Plan.Kind);

@@ -51,7 +51,7 @@ public sealed class JwtTests : IDisposable
         tokens.TryIssue("", "alice", At(14), out string token);
         string[] parts = token.Split('.');
         Assert.Equal("""{"alg":"HS256","typ":"JWT"}""", Encoding.UTF8.GetString(Base64Url.DecodeFromChars(parts[0])));
-        Assert.Equal($$"""{"exp":{{time.Now.ToUnixTimeSeconds() + 60}},"netcd_password":null,"revision":14,"username":"alice"}""", Encoding.UTF8.GetString(Base64Url.DecodeFromChars(parts[1])));
+        Assert.Equal($$"""{"exp":{{time.Now.ToUnixTimeSeconds() + 60}},"netcd_password":null,"netcd_raise":0,"revision":14,"username":"alice"}""", Encoding.UTF8.GetString(Base64Url.DecodeFromChars(parts[1])));
         Assert.True(tokens.TryFind(token, At(1), out _));
         time.Now += TimeSpan.FromSeconds(61);
         Assert.False(tokens.TryFind(token, At(1), out _));

@@ -12,9 +12,10 @@ internal static class Slips
     /// <summary>These guards make a member ignore a peer or refuse keys, so only their effect can be seen.</summary>
     private static readonly string[] Silent = ["other-bootstrap", "first-fingerprint"];
 
-    /// <summary>The guards that have a slip. The profile <c>sites</c> tries the fence of a takeover.</summary>
+    /// <summary>The guards that have a slip.</summary>
+    /// <remarks>The profile <c>sites</c> tries the fence of a takeover, and RestoredClusterTests the origins.</remarks>
     public static readonly string[] Guards =
-        [.. StartGuards.All.Select(static guard => guard.Name).Except(["takeover-fence"])];
+        [.. StartGuards.All.Select(static guard => guard.Name).Except(["takeover-fence", "other-origin"])];
 
     public static void Run(SimCluster cluster, int seed)
     {
