@@ -1,3 +1,4 @@
+using Netcd.Storage;
 using Netcd.Storage.Bolt;
 
 namespace Netcd.Core.State.Backend;
@@ -50,6 +51,20 @@ internal sealed class BackendSnapshot
         bool found = TryLocate(revision, ref position, out var stored, out value);
         value = found && stored.Offset != 0 ? ValueAt(stored) : value;
         return found;
+    }
+
+    /// <summary>Returns whether the pages that hold the value of a revision are undamaged.</summary>
+    public bool IsIntact(Revision revision)
+    {
+        try
+        {
+            TryGetRevision(revision, out _);
+            return true;
+        }
+        catch (InvalidDatabaseException)
+        {
+            return false;
+        }
     }
 
     /// <summary>Locates the value of a revision, as one of a series of lookups.</summary>

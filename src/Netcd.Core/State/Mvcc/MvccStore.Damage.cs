@@ -26,7 +26,7 @@ internal sealed partial class MvccStore
 
             try
             {
-                damaged.AddRange(keys.Where(key => !IsIntact(snapshot, key.Revision)).Select(static key => key.Key));
+                damaged.AddRange(keys.Where(key => !snapshot.IsIntact(key.Revision)).Select(static key => key.Key));
             }
             finally
             {
@@ -49,19 +49,6 @@ internal sealed partial class MvccStore
         _ => IsIntact(new RequestOp { RequestTxn = TxnRequest.Parser.ParseFrom(request) }),
     };
 
-    private static bool IsIntact(BackendSnapshot snapshot, Revision revision)
-    {
-        try
-        {
-            snapshot.TryGetRevision(revision, out _);
-            return true;
-        }
-        catch (InvalidDatabaseException)
-        {
-            return false;
-        }
-    }
-
     private bool IsIntact(RequestOp operation) => operation switch
     {
         { RequestPut: { } put } => IsIntact(put.Key, ByteString.Empty),
@@ -80,7 +67,7 @@ internal sealed partial class MvccStore
         {
             long at = revision > 0 ? Math.Min(revision, view.Revision) : view.Revision;
             view.State.Index.Collect(new KeyRange(key.Span, end.Span), at, long.MaxValue, ref found);
-            return found.Items.ToArray().All(change => IsIntact(view.State.Snapshot, change));
+            return found.Items.ToArray().All(change => view.State.Snapshot.IsIntact(change));
         }
         finally
         {
