@@ -367,10 +367,9 @@ public sealed class EtcdMirror<T> : IReadOnlyDictionary<string, T>, IAsyncDispos
             }
             else
             {
-                // This report is usually logged, and most parsers quote the value. Ours for JSON gives its position.
-                Exception cause = e is InvalidDataException { InnerException: JsonException }
-                    ? e
-                    : new InvalidDataException($"The conversion threw {e.GetType().Name}.");
+                // This report is usually logged, and the message of a parser often quotes the value.
+                string position = e is JsonException { LineNumber: { } line } ? $" at line {line + 1}" : "";
+                var cause = new InvalidDataException($"The conversion threw {e.GetType().Name}{position}.");
                 (_etcd as EtcdClient)?.Options.OnBackgroundError?.Invoke(CannotRead(key), cause);
             }
 

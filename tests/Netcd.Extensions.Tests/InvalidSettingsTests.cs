@@ -73,7 +73,7 @@ public sealed class InvalidSettingsTests : IAsyncLifetime
     {
         using IHost host = await StartAsync();
         using IDisposable? listener = host.Services.GetRequiredService<IOptionsMonitor<Shop>>()
-            .OnChange(static _ => throw new TimeoutException());
+            .OnChange(static _ => throw new TimeoutException("No login with 'password'."));
 
         await _etcd.PutAsync("app/Password", "new");
 

@@ -1,3 +1,4 @@
+using Netcd.Client.Connection;
 using Netcd.Client.Leases;
 using Netcd.Client.Watch;
 using Netcd.Protocol.Mvcc;
@@ -14,28 +15,22 @@ internal sealed class OwnershipMonitor(EtcdClient client, LeaseHandle lease, Etc
 {
     private static readonly TimeSpan LongestUnwatched = TimeSpan.FromSeconds(1);
 
+    // Each denied attempt adds a line to the server's audit log.
+    private static readonly TimeSpan LongestPauseAfterDenial = TimeSpan.FromSeconds(5);
+
     private readonly Lock _gate = new();
     // Never disposed: the holder may ask the token long after the place was given up.
     private readonly CancellationTokenSource _lost = new();
     private readonly CancellationTokenSource _given = new();
     private CancellationTokenRegistration _lease;
     private Task? _watching;
-    private ITimer? _delayedStart;
 
     /// <summary>Cancelled when the place is lost; not when it is given up.</summary>
     public CancellationToken Token
     {
         get
         {
-            lock (_gate)
-            {
-                if (_watching is null)
-                {
-                    _lease = lease.Lost.Register(_lost.Cancel);
-                    _watching = WatchAsync();
-                }
-            }
-
+            StartWatching();
             return _lost.Token;
         }
     }
@@ -44,12 +39,7 @@ internal sealed class OwnershipMonitor(EtcdClient client, LeaseHandle lease, Etc
     /// <returns>A function that returns the token.</returns>
     public Func<CancellationToken> BeginHolding()
     {
-        lock (_gate)
-        {
-            _delayedStart ??= _watching is not null ? null : client.Options.Clock.CreateTimer(
-                static self => _ = ((OwnershipMonitor)self!).Token, this, LongestUnwatched, Timeout.InfiniteTimeSpan);
-        }
-
+        _ = WatchLaterAsync();
         return () => Token;
     }
 
@@ -60,7 +50,29 @@ internal sealed class OwnershipMonitor(EtcdClient client, LeaseHandle lease, Etc
         lock (_gate)
         {
             _lease.Unregister();
-            _delayedStart?.Dispose();
+        }
+    }
+
+    private void StartWatching()
+    {
+        lock (_gate)
+        {
+            if (_watching is null)
+            {
+                _lease = lease.Lost.Register(_lost.Cancel);
+                _watching = WatchAsync();
+            }
+        }
+    }
+
+    private async Task WatchLaterAsync()
+    {
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(_given.Token, lease.Lost);
+        await Task.Delay(LongestUnwatched, client.Options.Clock, ended.Token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!ended.IsCancellationRequested)
+        {
+            StartWatching();
         }
     }
 
@@ -69,12 +81,7 @@ internal sealed class OwnershipMonitor(EtcdClient client, LeaseHandle lease, Etc
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(_given.Token, _lost.Token);
         try
         {
-            long from = revision + 1;
-            while (await WatchFromAsync(from, stop.Token).ConfigureAwait(false) is { } next)
-            {
-                from = next;
-            }
-
+            await WaitForDeletionAsync(stop.Token).ConfigureAwait(false);
             if (!stop.IsCancellationRequested)
             {
                 await _lost.CancelAsync().ConfigureAwait(false);
@@ -83,7 +90,25 @@ internal sealed class OwnershipMonitor(EtcdClient client, LeaseHandle lease, Etc
         }
         catch (Exception e) when (e is OperationCanceledException or RpcException or EtcdException or WatchCanceledException or ObjectDisposedException)
         {
-            // It is over, or the user may not look: then the end of the lease has to do.
+            // It is over, or the server refuses the watch for good: then the end of the lease has to do.
+        }
+    }
+
+    private async Task WaitForDeletionAsync(CancellationToken stop)
+    {
+        var pause = new Backoff(client.Options.Clock, LongestPauseAfterDenial);
+        for (long? next = revision + 1; next is { } from;)
+        {
+            try
+            {
+                next = await WatchFromAsync(from, stop).ConfigureAwait(false);
+            }
+            catch (Exception e) when (
+                ((e as RpcException)?.Code ?? (e as EtcdException)?.Code) is { } code && CallReport.IsDenial(code))
+            {
+                // Access may return while the lease lives.
+                await pause.WaitAsync(stop).ConfigureAwait(false);
+            }
         }
     }
 

@@ -5,9 +5,9 @@ internal static class SettingsError
 {
     private const int MaxNames = 5;
 
-    /// <summary>Returns whether an exception names a setting in single quotes, as the binder's do.</summary>
+    /// <summary>Returns whether an exception names a setting as the one that the binder could not convert.</summary>
     public static bool Names(Exception error, string key) =>
-        error.Message.Contains($"'{key}'", StringComparison.OrdinalIgnoreCase);
+        error.Message.Contains($" at '{key}' to type ", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Returns the exception's type, with the settings that it names or else those that changed.</summary>
     public static string Describe(

@@ -73,6 +73,22 @@ public sealed class LimitedUserTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_holder_notices_the_deletion_of_its_key_after_a_gap_in_its_access()
+    {
+        await using IEtcdSession session = await _app.OpenSessionAsync(TimeSpan.FromMinutes(10));
+        await _app.Leases.KeepAliveOnceAsync(session.LeaseId);
+        await using HeldLock held = await session.LockAsync("app/lock");
+        await _root.Auth.RevokeRoleAsync("app", "app");
+        CancellationToken lost = held.Lost;
+        await Assert.ThrowsAnyAsync<EtcdException>(() => _app.WatchAsync("app/k"));
+        await _root.Auth.GrantRoleAsync("app", "app");
+
+        await _root.DeleteAsync(held.Key);
+
+        await Soon.TrueAsync(() => lost.IsCancellationRequested);
+    }
+
+    [Fact]
     public async Task A_denial_that_a_handler_throws_ends_the_mirror()
     {
         await using EtcdMirror<string> mirror = await _app.MirrorAsync(EtcdKeys.Prefix("app/"));
