@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.InteropServices;
 using Netcd.Core.Replication.Peers;
 using Netcd.Core.State.Membership;
 
@@ -23,8 +24,8 @@ internal sealed class FirstStartRule(ulong clusterId, ulong selfId, ImmutableArr
     /// <summary>This member's <see cref="PeerMembers.Origin"/>.</summary>
     public ulong? Origin { get; init; }
 
-    /// <summary>Returns the origin of restored keys, which is never 0.</summary>
-    public static ulong OriginOf(long revision, long fingerprint) => (ulong)((revision << 1) ^ fingerprint) | 1;
+    /// <summary>Returns the origin of restored data from the numbers that describe it. It is never 0.</summary>
+    public static ulong OriginOf(ReadOnlySpan<long> numbers) => StoredBootstrap.IdOf(MemoryMarshal.AsBytes(numbers));
 
     /// <summary>Returns whether a response comes from a member of a cluster that has started to work.</summary>
     public static bool IsRunning([NotNullWhen(true)] PeerMembers? response) =>
@@ -70,7 +71,7 @@ internal sealed class FirstStartRule(ulong clusterId, ulong selfId, ImmutableArr
                 && 1 + own.Count(response => !HasOtherOrigin(response)) >= quorum;
     }
 
-    /// <summary>Returns whether a response comes from a member of this cluster that began with other keys.</summary>
+    /// <summary>Returns whether a response comes from a member of this cluster that began with other data.</summary>
     public bool HasOtherOrigin(PeerMembers? response) =>
         response?.ClusterId == clusterId && Origin is not null && response.Origin is not null
         && response.Origin != Origin;

@@ -69,7 +69,7 @@ internal sealed class OtherClusterWait(
     /// </summary>
     public async Task WaitAsync(FormedCluster cluster, CancellationToken cancellation)
     {
-        log.Warn(Explain(cluster), [("waiting-for", _seenAt.Keys.ToArray())]);
+        log.Warn(Explain(), [("waiting-for", _seenAt.Keys.ToArray())]);
         long began = clock.GetTimestamp();
         bool mustWait = true;
         await RememberAsync();
@@ -81,6 +81,8 @@ internal sealed class OtherClusterWait(
         }
     }
 
+    private static bool IsJustRestored(PeerMembers? peer) => peer is { Origin: > 0, HasCommitted: false };
+
     /// <returns>Null if the peer is silent, or does not know its data yet.</returns>
     private async Task<bool?> HasOtherDataAsync(string url, FormedCluster cluster, CancellationToken cancellation)
     {
@@ -91,7 +93,7 @@ internal sealed class OtherClusterWait(
 
         // etcd and earlier releases do not say. Their hash can be expensive, so one proof lasts while they respond.
         bool isSameCluster = peer.ClusterId == cluster.ClusterId;
-        bool hasData = isSameCluster ? peer is { Origin: > 0, HasCommitted: false }
+        bool hasData = isSameCluster ? IsJustRestored(peer)
             : peer.HasData
                 ?? (_responding.Contains(url) || await MayHaveWrittenAsync(url, peer.ClusterId, cancellation));
         _evidence = hasData ? peer : _evidence;
@@ -109,12 +111,12 @@ internal sealed class OtherClusterWait(
         markers.Write(Marker.OtherCluster, _seenAt.Keys);
     }
 
-    private string Explain(FormedCluster cluster)
+    private string Explain()
     {
         const string Start =
             "this member has no data and does not bootstrap a new cluster, because a peer in its --initial-cluster ";
         string end = $". For a new cluster, stop that peer; it counts as gone after {GoneAfter.TotalSeconds} seconds";
-        if (_evidence?.ClusterId == cluster.ClusterId)
+        if (IsJustRestored(_evidence))
         {
             string files = ShellText.Path(options.DataDirectory + "/member");
             return $"{Start}was restored. Stop this member, move {files} aside, and restore it like that peer{end}";

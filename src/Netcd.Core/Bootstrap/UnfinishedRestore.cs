@@ -15,12 +15,10 @@ internal sealed class UnfinishedRestore(IDisk disk, string dataDirectory)
     private readonly string _member = $"{dataDirectory}/member{Suffix}";
 
     /// <summary>Whether a restore has begun in the data directory, and there is no database yet.</summary>
-    public bool Exists => (disk.DirectoryExists(_member) || IsLocked(_member))
-        && !disk.FileExists(dataDirectory + "/member/snap/db");
+    public bool Exists => HasBegun(_member);
 
     /// <summary>Whether a copy has begun in the data directory, and there is no database yet.</summary>
-    public bool CopyExists => disk.DirectoryExists($"{dataDirectory}/member{CopySuffix}")
-        && !disk.FileExists(dataDirectory + "/member/snap/db");
+    public bool CopyExists => HasBegun($"{dataDirectory}/member{CopySuffix}");
 
     /// <summary>Returns whether that restore has already given a separate WAL its final name.</summary>
     /// <remarks>It does so just before it renames the member directory, and removes its locks only afterward.</remarks>
@@ -49,6 +47,9 @@ internal sealed class UnfinishedRestore(IDisk disk, string dataDirectory)
     /// <summary>The first path is for a WAL directory that did not exist, and the second for a mount point.</summary>
     private static string[] TemporaryPathsOf(string walDirectory) =>
         [walDirectory + Suffix, $"{walDirectory}/wal{Suffix}"];
+
+    private bool HasBegun(string temporary) =>
+        (disk.DirectoryExists(temporary) || IsLocked(temporary)) && !disk.FileExists(dataDirectory + "/member/snap/db");
 
     private bool IsLocked(string temporary) => disk.FileExists(temporary + OutputLock.Suffix);
 

@@ -175,9 +175,12 @@ internal sealed partial class EtcdMember
         _lostData = new LostDataCheck(_environment, Raft, AppliedIndex, _bootstrap)
         {
             Origin = _bootstrap.WasBootstrapped ? 0
-                : StartsFromRestore && State.HasDatabase
-                    ? FirstStartRule.OriginOf(Store.AppliedRevision, Store.AppliedFingerprint)
-                : null,
+                : !StartsFromRestore || !State.HasDatabase ? null
+                : FirstStartRule.OriginOf(
+                [
+                    Store.AppliedRevision, Store.AppliedFingerprint, _auth.Digest,
+                    .. Lessor.LeasesByRemainingTime().Order(),
+                ]),
         };
         _takeover = new Takeover(_environment, AppliedIndex) { HasLeader = () => Members.HasLeader };
         _agreement = new AgreementParts(

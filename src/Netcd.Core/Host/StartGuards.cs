@@ -83,7 +83,7 @@ internal static class StartGuards
 
         // These are duties of the running member: LostDataCheck, BootstrapGuard, TakeoverFence and AgreementCheck.
         new("first-start", "a peer knows an initial member whose log has no entry from a leader", ForgetfulVoter),
-        new("other-origin", "a peer began empty or from other restored keys, and too few began like this member",
+        new("other-origin", "a peer began empty or from other restored data, and too few began like this member",
             WrongKeys),
         new("stranger", "a cluster that has grown from this single member calls it",
             "an empty cluster serves beside the old one"),

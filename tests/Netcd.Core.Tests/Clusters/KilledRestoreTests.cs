@@ -53,10 +53,12 @@ public sealed class KilledRestoreTests
         Assert.InRange(refusals, 10, int.MaxValue);
     }
 
-    [Fact]
-    public void No_member_bootstraps_beside_an_unfinished_copy()
+    [Theory]
+    [InlineData("/data/member.unfinished", "/data/member.unfinished/db")]
+    [InlineData("/data", "/data/member.unfinished.busy")]
+    public void No_member_bootstraps_beside_an_unfinished_copy(string directory, string file)
     {
-        NewDisk(null).CreateDirectory("/data/member.unfinished");
+        NewDisk(directory).WriteFile(file, []);
 
         Member.Start();
         _cluster.Run(() => Member.StartError is not null || Member.IsAnnounced);

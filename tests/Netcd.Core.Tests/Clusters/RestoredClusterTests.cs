@@ -62,57 +62,6 @@ public sealed class RestoredClusterTests
         Assert.Contains(_cluster.Members, static member => member.Log.Has("date is implausible"));
     }
 
-    [Theory]
-    [InlineData("restored first", false)]
-    [InlineData("restored first", true)]
-    [InlineData("one empty first", false)]
-    [InlineData("both empty first", false)]
-    public void Empty_members_never_replace_the_data_of_a_restored_one(string order, bool autoJoin)
-    {
-        Start(3);
-        Restore(members: 1);
-        _cluster.Members.Skip(1).ToList().ForEach(static member => member.Disk = new MemoryDisk());
-        int[] indexes = order == "restored first" ? [0, 1, 2] : order == "one empty first" ? [1, 0, 2] : [1, 2, 0];
-
-        foreach (TestMember member in indexes.Select(index => _cluster.Members[index]))
-        {
-            member.Options = member.Options with { AutoJoin = autoJoin };
-            member.Start();
-            _cluster.RunFor(TimeSpan.FromSeconds(30));
-        }
-
-        Assert.False(First.IsAnnounced);
-        Assert.Equal(order == "both empty first", Last.IsAnnounced);
-        Assert.Equal("value", First.Local("key"));
-        Assert.True(First.Log.Has("Restore all members from the same") || Last.Log.Has("was restored"));
-
-        // The remedy is to restore the others too.
-        Restore(skipped: 1);
-        _cluster.Start();
-        Assert.All(_cluster.Members, static member => Assert.Equal("value", member.Local("key")));
-    }
-
-    [Fact]
-    public void Members_that_were_restored_to_different_moments_form_no_quorum()
-    {
-        Start(3);
-        MemoryDisk older = _saved;
-        _cluster.Do(() => First.PutAsync("key", "newer"));
-        _saved = Save();
-        Restore();
-        _saved = older;
-        Restore(members: 1);
-
-        _cluster.Members.Take(2).ToList().ForEach(static member => member.Start());
-        _cluster.RunFor(TimeSpan.FromSeconds(30));
-
-        Assert.DoesNotContain(_cluster.Running, static member => member.IsAnnounced);
-        Assert.True(First.Log.Has("Restore all members from the same"));
-        Last.Start();
-        _cluster.Run(() => Last.IsAnnounced);
-        Assert.Equal("newer", Last.Local("key"));
-    }
-
     [Fact]
     public void Without_a_bump_the_revision_is_kept_and_the_term_still_grows()
     {
@@ -353,25 +302,6 @@ public sealed class RestoredClusterTests
         return First.Disk.Clone();
     }
 
-    private void Restore(ulong? bump = null, int members = int.MaxValue, int skipped = 0)
-    {
-        _cluster.Running.ToList().ForEach(static member => member.Stop());
-        foreach (TestMember member in _cluster.Members.Take(members).Skip(skipped))
-        {
-            var options = new SnapshotRestoreOptions
-            {
-                SnapshotPath = "/old/member/snap/db",
-                SkipHashCheck = true,
-                Name = member.Options.Name,
-                DataDirectory = "/data",
-                InitialCluster = _cluster.InitialCluster,
-                PeerUrls = member.Url,
-                BumpRevision = bump,
-            };
-            member.Disk = _saved.Clone();
-            member.Disk.DeleteDirectory("/old");
-            member.Disk.Rename("/data", "/old");
-            new SnapshotRestore(options, member.Disk, _cluster.Clock, NullLog.Instance).Run();
-        }
-    }
+    private void Restore(ulong? bump = null, int members = int.MaxValue) =>
+        _cluster.RestoreFrom(_saved, _cluster.Members.Take(members), bump);
 }

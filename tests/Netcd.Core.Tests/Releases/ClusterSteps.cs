@@ -87,6 +87,30 @@ internal static class ClusterSteps
         }
     }
 
+    /// <summary>Stops all members, and restores some from the data directory on a saved disk.</summary>
+    public static void RestoreFrom(
+        this TestCluster cluster, MemoryDisk saved, IEnumerable<TestMember> members, ulong? bump = null)
+    {
+        cluster.Running.ToList().ForEach(static member => member.Stop());
+        foreach (TestMember member in members)
+        {
+            var options = new SnapshotRestoreOptions
+            {
+                SnapshotPath = "/old/member/snap/db",
+                SkipHashCheck = true,
+                Name = member.Options.Name,
+                DataDirectory = "/data",
+                InitialCluster = cluster.InitialCluster,
+                PeerUrls = member.Url,
+                BumpRevision = bump,
+            };
+            member.Disk = saved.Clone();
+            member.Disk.DeleteDirectory("/old");
+            member.Disk.Rename("/data", "/old");
+            new SnapshotRestore(options, member.Disk, cluster.Clock, NullLog.Instance).Run();
+        }
+    }
+
     /// <summary>Stops all members, and starts them on databases that look as if netcd 0.4 had written them.</summary>
     public static void RestartAsLegacy(this TestCluster cluster)
     {

@@ -13,7 +13,7 @@ internal static class Slips
     private static readonly string[] Silent = ["other-bootstrap", "first-fingerprint"];
 
     /// <summary>The guards that have a slip.</summary>
-    /// <remarks>The profile <c>sites</c> tries the fence of a takeover, and RestoredClusterTests the origins.</remarks>
+    /// <remarks>The profile <c>sites</c> tries the fence of a takeover, and PartialRestoreTests the origins.</remarks>
     public static readonly string[] Guards =
         [.. StartGuards.All.Select(static guard => guard.Name).Except(["takeover-fence", "other-origin"])];
 

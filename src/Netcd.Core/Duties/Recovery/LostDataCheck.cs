@@ -203,8 +203,8 @@ internal sealed class LostDataCheck
                 ? "this member does not vote, because it and its peers began with different data, as when only some "
                   + "were restored. Restore all members from the same snapshot, or to the same --revision of a backup. "
                   + "Before you restore a member, stop it and move its data aside"
-                : "this member has no data and does not vote until other members confirm that it has not run "
-                  + "before; start them, or check the network and --initial-cluster-token",
+                : $"this member {(Origin > 0 ? "was restored" : "has no data")} and does not vote until other members "
+                  + "confirm that it has not run before; start them, or check the network and --initial-cluster-token",
             [("waiting-for", awaited.SelectMany(static member => member.PeerUrls).ToArray())]);
     }
 

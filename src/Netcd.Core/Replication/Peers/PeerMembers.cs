@@ -21,8 +21,8 @@ internal sealed record PeerMembers(ulong ClusterId, ImmutableArray<Member> Membe
     public bool? HasData { get; init; }
 
     /// <summary>
-    /// Identifies the keys with which an initial member has begun: 0 after a bootstrap, and a hash after a restore. It
-    /// is null for other members, for etcd, and once the member has restarted with entries from a leader.
+    /// Identifies the keys, leases and users with which an initial member has begun: 0 after a bootstrap, and a hash
+    /// after a restore. It is null for other members, for etcd, and after a restart with entries from a leader.
     /// </summary>
     public ulong? Origin { get; init; }
 
