@@ -1,4 +1,3 @@
-using Netcd.Core.Membership;
 using Netcd.Core.Replication.Peers;
 using Netcd.Core.State.Membership;
 using Netcd.Primitives;

@@ -3,7 +3,6 @@ using Netcd.Core.State.Backend;
 using Netcd.Core.State.Mvcc.Index;
 using Netcd.Protocol.Codec;
 using Netcd.Protocol.Rpc;
-using Netcd.Storage;
 
 namespace Netcd.Core.State.Mvcc;
 
