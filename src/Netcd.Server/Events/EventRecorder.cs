@@ -43,7 +43,7 @@ internal sealed class EventRecorder
         _alarms = member.Alarms.Get(AlarmType.None);
         (string kind, string text) = member.IsRepairing ? ("repair", "began to repair its database")
             : journal.WasRepairing ? ("repair", "repaired its database")
-            : member.StartsFromRestore ? ("start", $"started from a restore at revision {member.Header.Revision}")
+            : member.StartsFromRestore ? ("start", "started from a restore")
             : ("start", "started");
         Add(kind, member.MemberId, text);
         journal.WasRepairing = member.IsRepairing;

@@ -56,7 +56,7 @@ public sealed class MemberReportTests(SharedServer server)
 
         Assert.Contains("configuration file in max-txn-ops and quota-backend-bytes\n", report);
         Assert.Contains($"netcd {ProductVersion.Netcd} on r", report);
-        Assert.Contains("r started from a restore at revision ", report);
+        Assert.Contains("r started from a restore\n", report);
 
         // The variable may have been set for this command only, while the shell has that of another cluster.
         ToolRun run = await new ToolRun { Environment = { ["ETCDCTL_ENDPOINTS"] = client } }
