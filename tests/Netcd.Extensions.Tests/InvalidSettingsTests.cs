@@ -193,6 +193,23 @@ public sealed class InvalidSettingsTests : IAsyncLifetime
         Assert.Equal("1", settings["Shop:Size"]);
     }
 
+    [Fact]
+    public async Task The_callback_sees_what_a_reload_has_read_from_another_source()
+    {
+        var rejected = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await File.WriteAllTextAsync(_folder["limits.json"], """{ "Limit": 60 }""");
+        IConfigurationRoot settings =
+            AddLimitedSource(new ConfigurationBuilder().AddJsonFile(_folder["limits.json"]), rejected).Build();
+        using var end = (IDisposable)settings;
+        await File.WriteAllTextAsync(_folder["limits.json"], """{ "Limit": 10 }""");
+        settings.Reload();
+
+        await _etcd.PutAsync("app/Shop/Size", "50");
+
+        await Soon.TrueAsync(() => rejected.Task.IsCompleted || settings["Shop:Size"] == "50");
+        Assert.Equal("1", settings["Shop:Size"]);
+    }
+
     private IConfigurationBuilder AddLimitedSource(IConfigurationBuilder builder, TaskCompletionSource rejected) =>
         builder.AddEtcd("app/", options =>
         {

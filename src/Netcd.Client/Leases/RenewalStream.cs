@@ -10,7 +10,8 @@ internal sealed class RenewalStream(CallRunner calls)
 {
     private static readonly TimeSpan FirstSilence = TimeSpan.FromSeconds(1);
 
-    private readonly Dictionary<long, TaskCompletionSource<LeaseKeepAliveResponse>> _waiting = [];
+    private readonly Dictionary<long, Renewal> _waiting = [];
+    private long _asked;
     private int _users;
     private int _openings;
     private volatile int _responses;
@@ -67,7 +68,7 @@ internal sealed class RenewalStream(CallRunner calls)
     protected override void OnOpened()
     {
         _openings++;
-        foreach (long id in _waiting.Keys)
+        foreach (long id in WaitingInOrder())
         {
             Send(new LeaseKeepAliveRequest { ID = id });
         }
@@ -77,7 +78,7 @@ internal sealed class RenewalStream(CallRunner calls)
     protected override RpcException? OnReceived(LeaseKeepAliveResponse response)
     {
         _responses++;
-        if (_waiting.Remove(response.ID, out TaskCompletionSource<LeaseKeepAliveResponse>? answer))
+        if (_waiting.Remove(response.ID, out Renewal? answer))
         {
             answer.SetResult(response);
         }
@@ -88,22 +89,30 @@ internal sealed class RenewalStream(CallRunner calls)
     /// <inheritdoc/>
     protected override void OnFailed(Exception reason)
     {
-        foreach (TaskCompletionSource<LeaseKeepAliveResponse> answer in _waiting.Values)
+        // A server handles the renewals in order, and ends the stream at the first one that it denies.
+        bool concernsOne = reason is RpcException { Code: RpcStatusCode.PermissionDenied };
+        foreach (long id in WaitingInOrder().Take(concernsOne ? 1 : int.MaxValue))
         {
-            answer.SetException(reason);
+            _waiting.Remove(id, out Renewal? answer);
+            answer!.SetException(reason);
             _ = answer.Task.Exception;
         }
 
-        _waiting.Clear();
+        if (_waiting.Count > 0)
+        {
+            Adjust();
+        }
     }
+
+    private long[] WaitingInOrder() => [.. _waiting.Keys.OrderBy(id => _waiting[id].Number)];
 
     private (Task<LeaseKeepAliveResponse> Answer, int Opening) Ask(long id)
     {
         lock (Gate)
         {
-            if (!_waiting.TryGetValue(id, out TaskCompletionSource<LeaseKeepAliveResponse>? answer))
+            if (!_waiting.TryGetValue(id, out Renewal? answer))
             {
-                _waiting[id] = answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
+                _waiting[id] = answer = new Renewal(_asked++);
                 Adjust();
                 Send(new LeaseKeepAliveRequest { ID = id });
             }
@@ -111,6 +120,12 @@ internal sealed class RenewalStream(CallRunner calls)
             // The request goes out on the next stream if none is open yet.
             return (answer.Task, IsOpen ? _openings : _openings + 1);
         }
+    }
+
+    private sealed class Renewal(long number)
+        : TaskCompletionSource<LeaseKeepAliveResponse>(TaskCreationOptions.RunContinuationsAsynchronously)
+    {
+        public long Number => number;
     }
 
     private sealed class Usage(RenewalStream stream) : IDisposable

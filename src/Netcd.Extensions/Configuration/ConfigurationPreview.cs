@@ -38,6 +38,15 @@ internal sealed class ConfigurationPreview : IDisposable
     public ConfigurationRoot AtStartWith(IDictionary<string, string?> settings) =>
         Combine(settings, later => _sources is not null && later is not EtcdConfigurationProvider);
 
+    /// <summary>Loads its own providers again, which a reload of the application's configuration misses.</summary>
+    public void Reload()
+    {
+        if (_sources is not null)
+        {
+            _others.Reload();
+        }
+    }
+
     public void Dispose()
     {
         if (_sources is not null)

@@ -56,6 +56,11 @@ internal sealed class EtcdConfigurationProvider : ConfigurationProvider, IDispos
     /// <exception cref="InvalidDataException">The settings cannot be read, and there is no fallback.</exception>
     public override void Load()
     {
+        if (_loaded is not null)
+        {
+            _validator?.ReloadOthers();
+        }
+
         try
         {
             Restart(isAwaited: true).WaitAsync(_options.StartTimeout).GetAwaiter().GetResult();

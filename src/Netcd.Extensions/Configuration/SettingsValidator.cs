@@ -27,6 +27,14 @@ internal sealed class SettingsValidator(Action<IConfiguration> validate, Configu
     /// <summary>Returns the exception with which a starting host rejects the settings, or null.</summary>
     public Exception? FindErrorAtStart(IDictionary<string, string?> settings) => Run(preview.AtStartWith(settings));
 
+    /// <inheritdoc cref="ConfigurationPreview.Reload"/>
+    public void ReloadOthers()
+    {
+        // The caller reads its own settings again, so a retry would be redundant.
+        Interlocked.Exchange(ref _waiting, null)?.Dispose();
+        preview.Reload();
+    }
+
     public void Dispose()
     {
         Interlocked.Exchange(ref _waiting, null)?.Dispose();

@@ -89,6 +89,21 @@ public sealed class LimitedUserTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_denied_renewal_does_not_fail_the_renewal_of_another_lease()
+    {
+        long foreign = (await _root.Leases.GrantAsync(600)).ID;
+        await _root.PutAsync("other/job", "", new PutOptions { LeaseId = foreign });
+        long own = (await _app.Leases.GrantAsync(600)).ID;
+
+        // Both wait for the stream to open.
+        Task denied = _app.Leases.KeepAliveOnceAsync(foreign);
+        Task allowed = _app.Leases.KeepAliveOnceAsync(own);
+
+        Assert.Equal(RpcStatusCode.PermissionDenied, (await Assert.ThrowsAnyAsync<RpcException>(() => denied)).Code);
+        await Soon.Async(allowed);
+    }
+
+    [Fact]
     public async Task A_denial_that_a_handler_throws_ends_the_mirror()
     {
         await using EtcdMirror<string> mirror = await _app.MirrorAsync(EtcdKeys.Prefix("app/"));
