@@ -75,7 +75,13 @@ internal sealed partial class SimMachine
             return;
         }
 
-        if (reason is BootstrapException && MustHeal && !WriteAheadLog.Exists(Disk, "/data/member/wal"))
+        if (reason is BootstrapException && MustHeal && new Markers(Disk, "/data").DamagedFile is { } damaged)
+        {
+            // A damaged marker is the one damage that needs an operator, who follows the message.
+            Disk.Delete(damaged);
+            Disk.SyncDirectory("/data/member");
+        }
+        else if (reason is BootstrapException && MustHeal && !WriteAheadLog.Exists(Disk, "/data/member/wal"))
         {
             // The cluster may have risen while this member was removed, as after a wipe.
             Options = Options with { Release = null };

@@ -75,7 +75,7 @@ internal sealed partial class SimMachine
     /// <summary>Whether its files were damaged on purpose, so that it may refuse to start.</summary>
     public bool IsDamaged { get; set; }
 
-    /// <summary>Whether its disk has damaged files, which it must survive without an operator.</summary>
+    /// <summary>Whether its disk has damaged files, which it must survive. Only a marker needs an operator.</summary>
     public bool MustHeal { get; set; }
 
     /// <summary>Whether it has ever started with missing or older files.</summary>
