@@ -236,7 +236,7 @@ public sealed class SlipPageTests(Chromium browser) : IAsyncLifetime
         ILocator filter = Page.GetByLabel("Key prefix");
         await _console.GoAsync("/live");
         await filter.FillAsync("/app/");
-        await Page.WaitForURLAsync("**/live?prefix=/app/");
+        await Expect(Page).ToHaveURLAsync("/console/live?prefix=/app/");
         await _console.Link("Live").ClickAsync();
         await Expect(filter).ToHaveValueAsync("");
 
