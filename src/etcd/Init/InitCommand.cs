@@ -32,7 +32,7 @@ internal sealed partial class InitCommand(StandardStreams streams)
         new(User, FlagKind.List, "", "comma-separated users who get a certificate in addition to root"),
         new(Client, FlagKind.List, "",
             "clients who get a certificate without a user name, for password logins"),
-        new(Revoke, FlagKind.List, "", "comma-separated users or clients whose certificates are all revoked"),
+        new(Revoke, FlagKind.List, "", "comma-separated users or clients whose certificates are revoked"),
         Flag.Text(BackupTo, "directory or s3://BUCKET/PREFIX for the encrypted backup of a new cluster"),
         Flag.Number(Days, "number of days for which new certificates are valid", 3650),
         Flag.Text(ConfigDir,

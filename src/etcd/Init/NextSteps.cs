@@ -213,19 +213,27 @@ internal sealed class NextSteps(InitFolder folder, ClusterFiles files, long days
             string path = folder.PathOf($"{member.Name}/{Installation.ConfigFile}");
             string copy = remote.Contains(member) ? "Add the same line on its machine, and" : "Now";
             Line($"\n{member.Name} had no revocation list, so crl-file was added to {path}.");
-            Line($"{copy} restart {member.Name} once `etcdctl member can-stop {member.Name}` allows it.");
+            Line($"{copy} {Restart(member.Name)}.");
         }
 
         foreach (string name in files.Revocations.Retrofitted.Select(static member => member.Name))
         {
             Line($"\n{name} accepts the certificate unless it has restarted since crl-file was added to its settings.");
-            Line($"If it has not, restart {name} once `etcdctl member can-stop {name}` allows it.");
+            Line($"If it has not, {Restart(name)}.");
         }
 
         if (files.Revocations.Unprepared.Count + files.Revocations.Retrofitted.Count == 0)
         {
             Line("\nA member that has the new list refuses the certificate without a restart.");
         }
+        else
+        {
+            Line("\nA certificate that was replaced before netcd 0.11 is not on record, so it stays valid.");
+        }
+
+        // Fewer than three members cannot restart without an outage, so can-stop would never agree.
+        string Restart(string name) =>
+            $"restart {name}" + (files.Members.Count < 3 ? "" : $" once `etcdctl member can-stop {name}` allows it");
     }
 
     private void Renew(DateTimeOffset end)

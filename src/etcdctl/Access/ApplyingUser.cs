@@ -6,15 +6,17 @@ namespace Netcd.Etcdctl.Access;
 
 /// <summary>Who applies a file. The API cannot tell a client its user, so this follows from the credentials.</summary>
 /// <param name="Name">The user of the password or the certificate, or null if there is neither.</param>
-/// <param name="Certified">The user that the client's certificate names, or null without a certificate.</param>
-internal sealed record ApplyingUser(string? Name, string? Certified)
+internal sealed record ApplyingUser(string? Name)
 {
     public static ApplyingUser Of(EtcdClientOptions options)
     {
-        using X509Certificate2? certificate =
-            options.Tls?.CertFile is { } file ? PemFile.Read(file).Certificates()[0] : null;
-        string? certified = certificate?.GetNameInfo(X509NameType.SimpleName, forIssuer: false);
-        return new(options.User is not null || options.Token is not null ? options.User : certified, certified);
+        if (options.User is not null || options.Token is not null || options.Tls?.CertFile is not { } file)
+        {
+            return new(options.User);
+        }
+
+        using X509Certificate2 certificate = PemFile.Read(file).Certificates()[0];
+        return new(certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false));
     }
 
     /// <summary>

@@ -108,16 +108,13 @@ internal sealed class AuthTarget(AuthState current, AuthState declared, Applying
                     + "logged in as. Apply it with --user root, or with the certificate of root");
             }
         }
-        else if (!target.Users.Keys.Any(CanAdminister))
+        else if (!target.Passwords.Keys.Any(target.IsAdministrator))
         {
+            // The API does not tell whether a user has a password, or whether certificates count as users.
             throw Refusal(
-                "enabling authentication could lock everyone out, because the file gives root no password and you do "
-                + "not use an administrator's certificate. Give root a password-env or a password-file, or connect "
-                + "with the --cert of root");
+                "enabling authentication could lock everyone out, because the file gives root no password. Give it a "
+                + "password-env or a password-file. If root logs in with a certificate and the members have "
+                + "--client-cert-auth, apply the file with `enabled: false`, and then enable authentication yourself");
         }
-
-        // The API does not tell whether an existing user has a password.
-        bool CanAdminister(string user) =>
-            target.IsAdministrator(user) && (target.Passwords.ContainsKey(user) || user == caller.Certified);
     }
 }

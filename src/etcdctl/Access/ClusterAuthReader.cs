@@ -3,7 +3,6 @@ using Netcd.Client;
 using Netcd.Client.Connection;
 using Netcd.CommandLine.Commands;
 using Netcd.CommandLine.Output;
-using Netcd.Primitives;
 using Netcd.Primitives.GoText;
 using Netcd.Protocol.Errors;
 using Netcd.Protocol.Rpc;
@@ -61,8 +60,7 @@ internal sealed class ClusterAuthReader(EtcdClient client, Action<long, long> sh
             users, (user, _) => LogInAsync(user, declared.Passwords[user]), ConcurrentLogins, cancellation);
         if (users.FirstOrDefault(user => results[user] == EtcdError.NoPasswordUser) is { } name)
         {
-            string remedy = name == AuthState.Root ? ""
-                : $", or run `etcdctl user delete {ShellText.Positional(ByteText.ToBytes(name))}` and apply it again";
+            string remedy = name == AuthState.Root ? "" : ", or delete that user and apply the file again";
             throw new CommandException(ExitCode.InvalidInput, TerminalText.Printable(
                 $"user {GoQuote.Quote(name)} was added without a password, so etcd cannot give it one. Remove its "
                 + $"password from the file{remedy}. Nothing was changed"));

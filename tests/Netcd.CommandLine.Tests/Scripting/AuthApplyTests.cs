@@ -80,7 +80,7 @@ public sealed class AuthApplyTests : IAsyncLifetime
             ("users: {new: {roles: [typo]}}", "role \"typo\", which the file does not declare"),
             ("users: {new: , root: }", "root must keep the role root"),
             ("users: {new: , admin: }", "you are logged in as"),
-            ("users: {new: , certified: {password-env: SECRET}}", "etcdctl user delete certified"),
+            ("users: {new: , certified: {password-env: SECRET}}", "or delete that user"),
             (Role + "prefix:\n", "line 5: prefix needs a value"),
             (Role + "prefix: !all\n", "tag"),
             (Role + "key: \"\"\n", "covers no key"),

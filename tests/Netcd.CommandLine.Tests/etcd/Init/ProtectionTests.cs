@@ -99,9 +99,9 @@ public sealed class ProtectionTests : IDisposable
         File.WriteAllText(
             Config("a"), Regex.Replace(File.ReadAllText(Config("a")), ".*(<<:|crl-file:|--revoke).*\n", ""));
 
-        Assert.Matches("(?s)ca.crl . ssh root@10.0.0.1 .*restart a once", Init("--revoke=shop"));
+        Assert.Matches("(?s)ca.crl . ssh root@10.0.0.1 .*restart a\\..*is not on record", Init("--revoke=shop"));
         Assert.Equal("/etc/etcd/ca.crl", Options("a").Tls.Client.CrlFile);
-        Assert.Contains("restart a once", Init("--revoke=next"));
+        Assert.Contains("restart a.", Init("--revoke=next"));
     }
 
     [Fact]
