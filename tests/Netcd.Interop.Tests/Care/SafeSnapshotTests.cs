@@ -70,7 +70,8 @@ public sealed class SafeSnapshotTests : IDisposable
 
         Assert.Equal(1_000_000_002, RevisionOf(_files["replayed/member/snap/db"]));
         Assert.Equal(before, DirectoryDigest.Of(server.DataDirectory));
-        Assert.NotEqual(replayed, Restore(_files["copy"], "alone", "--skip-hash-check"));
+        Assert.Equal(replayed, Restore(_files["copy"], "alone", "--skip-hash-check"));
+        Assert.Equal(1_000_000_000, RevisionOf(_files["alone/member/snap/db"]));
     }
 
     [ExtendedFact]

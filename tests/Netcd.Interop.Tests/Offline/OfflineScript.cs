@@ -7,7 +7,7 @@ namespace Netcd.Interop.Tests.Offline;
 
 /// <summary>
 /// The command lines of <c>testdata/etcdutl.txt</c>. <c>$ WORDS</c> runs one; <c>$! WORDS</c> one that must fail in whatever words;
-/// <c>$~ WORDS</c> one whose first field may differ;
+/// <c>$~ WORDS</c> one of which only the second field must match;
 /// <c>? FOLDER</c> lists a folder. <c>${TMP}</c> is the folder of the run, which holds the files that <see cref="Prepare"/> makes.
 /// </summary>
 internal static partial class OfflineScript
@@ -54,7 +54,7 @@ internal static partial class OfflineScript
         }
 
         string output = Version().Replace(Help().Replace(result.StdoutText, "<HELP>"), "<VERSION>");
-        output = words[0] == "$~" ? output[(output.IndexOf(',') + 1)..] : output;
+        output = words[0] == "$~" ? output.Split(',')[1] : output;
         string comparable = ToolOutcome.Comparable($"exit {result.ExitCode}\n{output}\n--- stderr\n{result.StderrText}");
         return comparable.Replace(folder.Path, "<TMP>", StringComparison.Ordinal);
     }
