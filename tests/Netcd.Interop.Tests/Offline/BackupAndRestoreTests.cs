@@ -45,9 +45,9 @@ public sealed class BackupAndRestoreTests
             await original.TerminateAsync();
         }
 
-        // etcd's backup is not among the voters of its own log, so netcd raises its revision.
+        // netcd raises the revision of a copy, which changes the hash.
         string ContentOf(EtcdProcess server) =>
-            made == "etcd" ? Check(server.Ctl(RealEtcd.V35, "get", "", "--from-key")).StdoutText : HashOf(server);
+            served == "netcd" ? Check(server.Ctl(RealEtcd.V35, "get", "", "--from-key")).StdoutText : HashOf(server);
 
         Check(OwnUtl.Run(made == "netcd" ? null : RealEtcd.V35, "backup", "--data-dir", data, "--backup-dir", folder["backup"]));
         await using EtcdProcess copy = await EtcdProcess.StartAsync(ServerOf(served), new EtcdOptions { DataDirectory = folder["backup"], Arguments = ["--force-new-cluster"] });

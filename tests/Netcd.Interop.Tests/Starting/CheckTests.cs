@@ -8,10 +8,12 @@ public sealed class CheckTests
 {
     private static readonly string Archives = Path.Join(RepositoryPaths.TestData, "datadir");
 
+    // The samples of markers need their peers to start, so MarkerSampleTests checks them offline.
     public static TheoryData<string> Samples =>
     [
         .. Directory.GetFiles(Archives, "*.tar.br", SearchOption.AllDirectories)
             .Select(static path => Path.GetRelativePath(Archives, path)[..^".tar.br".Length])
+            .Where(static name => !name.StartsWith("markers", StringComparison.Ordinal))
             .Where(static name => !name.Contains("backup", StringComparison.Ordinal)).Order(StringComparer.Ordinal),
     ];
 
