@@ -42,7 +42,8 @@ internal sealed class RevocationFiles(InitFolder folder, IReadOnlyList<string> c
             }
             catch (InvalidDataException e)
             {
-                throw new InitException($"{e.Message}. Remove it, and this command restores it from the other copies");
+                throw new InitException(
+                    $"{e.Message}. Move it aside. If the directory has another copy, this command restores it");
             }
         }
 
