@@ -39,7 +39,7 @@ internal static class OrphanedWaiterCleanup
     /// <param name="lease">The lease.</param>
     /// <param name="earlier">
     /// The revision before a jump or a fall. Without one, the lease never ends here. Keys that are known to be released
-    /// are deleted all the same, because new writes can hide that a restore took the revision back.
+    /// are still deleted, because new writes can hide that a restore took the revision back.
     /// </param>
     /// <exception cref="RpcException">It failed.</exception>
     public static async Task DeleteRestoredAsync(EtcdClient client, LeaseHandle lease, long? earlier)

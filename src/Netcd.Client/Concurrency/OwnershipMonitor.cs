@@ -90,7 +90,7 @@ internal sealed class OwnershipMonitor(EtcdClient client, LeaseHandle lease, Etc
         }
         catch (Exception e) when (e is OperationCanceledException or RpcException or EtcdException or WatchCanceledException or ObjectDisposedException)
         {
-            // It is over, or the server refuses the watch for good: then the end of the lease has to do.
+            // The hold has ended, or the watch cannot be retried. The end of the lease still reports a loss.
         }
     }
 

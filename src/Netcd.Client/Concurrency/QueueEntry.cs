@@ -207,7 +207,7 @@ internal sealed class QueueEntry
             return;
         }
 
-        // Renewals would keep the key for good. An entry without a revision may never have been permitted at all.
+        // Renewals would keep the key forever. An entry without a revision may never have been permitted at all.
         Task deletion = _client.Leases.CleanUpAsync(DeleteAsync, Revision > 0 ? _lease : null);
         await deletion.WaitAsync(_lease.Lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await (_lease.IsAbandoned ? Task.CompletedTask : deletion).ConfigureAwait(false);

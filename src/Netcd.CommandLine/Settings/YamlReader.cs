@@ -30,7 +30,7 @@ internal sealed class YamlReader
     public static YamlNode Read(string text) => Read(text, isLiteral: false);
 
     /// <summary>
-    /// Reads a text of names and keys. Every scalar except null is a string as it was written, and nothing is dropped:
+    /// Reads YAML with names and keys. Every scalar except null is a string as it was written, and nothing is dropped:
     /// a repeated key, an unknown tag and a second document are errors.
     /// </summary>
     /// <exception cref="SettingsFileException">The text is not such YAML, or is too large.</exception>

@@ -7,11 +7,11 @@ using Netcd.Telemetry.Logging;
 
 namespace Netcd.Core.Bootstrap;
 
-/// <summary>Keeps a member without data from bootstrapping while a listed peer has other data.</summary>
+/// <summary>Keeps a member without data from bootstrapping while a listed peer has different data.</summary>
 /// <remarks>
 /// A chart that scales a single server to three gives the new members the state <c>new</c>, and they would serve an
 /// empty cluster beside it. The member waits instead of failing, because the same evidence appears while a cluster is
-/// created anew one machine after another. A peer that falls silent may only be restarting, so it counts as gone only
+/// re-created one machine after another. A peer that falls silent may only be restarting, so it counts as gone only
 /// after a while. A marker carries that knowledge across a restart of this member. A peer of the same cluster counts
 /// if it was restored and has no quorum yet.
 /// </remarks>

@@ -31,7 +31,7 @@ internal sealed class BackupFiles(InitFolder folder, string requested)
         {
             throw new InitException(
                 "this cluster had a backup, and no member's directory is left to tell its location. Add --backup-to. "
-                + $"To go on without a backup, move {folder.PathOf(Original)} to a safe place");
+                + $"To continue without a backup, move {folder.PathOf(Original)} to a safe place");
         }
 
         if (found.Count == 0)
